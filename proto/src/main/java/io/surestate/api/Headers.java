@@ -22,5 +22,8 @@ public final class Headers {
     /** Begins the user agent of the Java client from 0.4.0, which takes kinds of job events that it does not know. */
     public static final String CLIENT_USER_AGENT = "surestate-java";
 
+    /** Begins the user agent of the Java client from 0.5.0, and of servers. They also take kinds of conflicts that they do not know. */
+    public static final String CURRENT_USER_AGENT = CLIENT_USER_AGENT + "/0.5";
+
     private Headers() {}
 }

@@ -1,5 +1,6 @@
 package io.surestate.cli.ledger;
 
+import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.PlacedGang;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.cli.output.Table;
@@ -34,7 +35,9 @@ final class PlanText {
             table.row(
                     conflict.getGang(),
                     conflict.getPlacement() < 0 ? "" : conflict.getPlacement(),
-                    EnumNames.shortName(conflict.getKind().getValueDescriptor()),
+                    conflict.getKind() == ConflictKind.UNRECOGNIZED
+ ? conflict.getKindValue()
+ : EnumNames.shortName(conflict.getKind().getValueDescriptor()),
                     conflict.getNode(),
                     conflict.getWhat(),
                     conflict.getHolder(),

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
         description =
-                "Show or set the starvation limit of the queue, the settings of fair share and strict Slurm mode.",
+                "Show or set the starvation limit of the queue, the settings of fair share, strict Slurm mode and limits on external schedulers.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -57,6 +57,14 @@ public final class QueueSettingsCommand extends ClusterCommand {
                     "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
     private Optional<Boolean> strictSlurm = Optional.empty();
 
+    @Option(
+            names = "--limit-external-schedulers",
+            arity = "1",
+            paramLabel = "true|false",
+            description =
+                    "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
+    private Optional<Boolean> limitExternalSchedulers = Optional.empty();
+
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -69,17 +77,20 @@ public final class QueueSettingsCommand extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        boolean needsLevel = userFairShare.isPresent() || strictSlurm.isPresent();
-        if (needsLevel && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
-            throw CliException.refused(
-                    "ILLEGAL_STATE: " + (strictSlurm.isPresent() ? "--strict-slurm" : "--user-fair-share")
-                            + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
+        Optional<String> needsLevel = strictSlurm
+                .map(given -> "--strict-slurm")
+                .or(() -> userFairShare.map(given -> "--user-fair-share"))
+                .or(() -> limitExternalSchedulers.map(given -> "--limit-external-schedulers"));
+        if (needsLevel.isPresent() && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
+            throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
+                    + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel) {
+        if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel.isPresent()) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
             userFairShare.ifPresent(changed::setUserFairShare);
             strictSlurm.ifPresent(changed::setStrictSlurm);
+            limitExternalSchedulers.ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
                     SchedulingGrpc.getSetQueueSettingsMethod(),
@@ -98,6 +109,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                 .row("Half-life:", Ages.length(settings.getHalfLifeMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
+.pair("Limits on external schedulers:", settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
     }

@@ -79,10 +79,11 @@ public final class ResourceApply extends ClusterCommand {
                         .anyMatch(resource -> resource.getTenant().hasMembers()
                                 || resource.getTenant().getPastUsageCount() > 0
                                 || resource.getQueuesettings().getUserFairShare()
-                                || resource.getQueuesettings().getStrictSlurm())
+                                || resource.getQueuesettings().getStrictSlurm()
+|| resource.getQueuesettings().getLimitExternalSchedulers())
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.MEMBERS) {
             throw CliException.refused(
-                    "ILLEGAL_STATE: members, pastUsage, userFairShare or strictSlurm, which older servers ignore (expected: a cluster at feature level "
+                    "ILLEGAL_STATE: members, pastUsage, userFairShare, strictSlurm or limitExternalSchedulers, which older servers ignore (expected: a cluster at feature level "
                             + FeatureLevels.MEMBERS + ")");
         }
         if (resources.stream().map(ConfigResource::getPool).anyMatch(NodePools::hasExtendedTemplate)

@@ -162,3 +162,4 @@ final class Growth {
                 AvoidedNodes.of(job, SuspectNodes.forGrowth(job)));
     }
 }
+

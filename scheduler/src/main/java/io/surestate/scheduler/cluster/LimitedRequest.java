@@ -62,3 +62,4 @@ final class LimitedRequest {
         violatedAtRelease = tracker.releaseCount();
     }
 }
+

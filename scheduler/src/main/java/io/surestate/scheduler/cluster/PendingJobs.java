@@ -118,3 +118,4 @@ final class PendingJobs {
         return true;
     }
 }
+

@@ -144,3 +144,4 @@ final class Replacements {
                 .allMatch(request -> request.getModel().isEmpty() || models.contains(request.getModel()));
     }
 }
+

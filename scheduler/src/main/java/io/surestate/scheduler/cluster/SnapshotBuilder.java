@@ -100,3 +100,4 @@ final class SnapshotBuilder {
                 entry.requests().excluded);
     }
 }
+

@@ -57,6 +57,9 @@ public final class TestCluster {
     /** Pairs of the preempting job, empty for a reservation, and its victim. */
     public final List<List<String>> preemptions = new ArrayList<>();
 
+    /** Sees each plan before it is committed. */
+    Consumer<Plan> observer = plan -> {};
+
     private final VirtualScheduler scheduler;
     private final Map<String, Long> runTimes = new HashMap<>();
     private final Map<String, Long> starts = new HashMap<>();
@@ -218,6 +221,7 @@ public final class TestCluster {
 
     private void committing(Plan plan) {
         assertThat(++plansAtThisTime).as("plans without an event between them").isLessThan(500);
+        observer.accept(plan);
         String preemptor = state().job(plan.getGangs(0).getJobUid())
                 .map(entry -> entry.job().getName())
                 .orElse("");

@@ -197,6 +197,9 @@ public final class FeatureLevels {
     /** A run records its waits for lost nodes, and at its end how much of its work was kept. */
     public static final int RUN_RECORDS = 10;
 
+    /** A setting applies quotas, class limits and advance reservations to the plans of external schedulers. */
+    public static final int EXTERNAL_LIMITS = 10;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 10;
 

@@ -31,11 +31,11 @@ import java.util.Optional;
 public final class ConfirmHoldHandler {
     public Outcome decide(StateTransaction txn, Caller caller, ConfirmHold command) {
         return Holds.find(txn, caller, command.getHold())
-                .map(hold -> confirm(txn, caller, hold))
+                .map(hold -> confirm(txn, caller, hold, command))
                 .orElseGet(() -> Holds.notFound(txn, caller, command.getHold()));
     }
 
-    private static Outcome confirm(StateTransaction txn, Caller caller, Hold hold) {
+    private static Outcome confirm(StateTransaction txn, Caller caller, Hold hold, ConfirmHold command) {
         if (!Holds.isActive(hold)) {
             return Holds.over(txn, hold);
         }
@@ -43,7 +43,7 @@ public final class ConfirmHoldHandler {
             return Holds.over(txn, Holds.expire(txn, hold));
         }
         List<Allocation> held = txn.state().heldBy(hold.getId());
-        List<PlanConflict> conflicts = conflicts(txn, caller, hold, held);
+        List<PlanConflict> conflicts = conflicts(txn, caller, hold, held, ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0));
         if (!conflicts.isEmpty()) {
             return Outcomes.plan(PlanResult.newBuilder()
                     .setRevision(txn.index())
@@ -61,8 +61,7 @@ public final class ConfirmHoldHandler {
     }
 
     private static void bind(StateTransaction txn, HeldGang gang, List<Allocation> held) {
-        List<Allocation> allocations =
-                held.stream().filter(allocation -> belongs(allocation, gang)).toList();
+        List<Allocation> allocations = of(gang, held);
         if (gang.getJobUid().isEmpty()) {
             allocations.forEach(allocation -> txn.move(allocation, AllocationState.ALLOCATION_STATE_BOUND, ""));
         } else {
@@ -71,13 +70,17 @@ public final class ConfirmHoldHandler {
         }
     }
 
+    private static List<Allocation> of(HeldGang gang, List<Allocation> held) {
+        return held.stream().filter(allocation -> belongs(allocation, gang)).toList();
+    }
+
     private static boolean belongs(Allocation allocation, HeldGang gang) {
         return gang.getJobUid().isEmpty()
                 ? allocation.getName().equals(gang.getName())
                 : allocation.getTask().getJobUid().equals(gang.getJobUid());
     }
 
-    private static List<PlanConflict> conflicts(StateTransaction txn, Caller caller, Hold hold, List<Allocation> held) {
+    private static List<PlanConflict> conflicts(StateTransaction txn, Caller caller, Hold hold, List<Allocation> held, Optional<ExternalLimits> limits) {
         List<PlanConflict> found = new ArrayList<>();
         for (int i = 0; i < hold.getGangsCount(); i++) {
             HeldGang gang = hold.getGangs(i);
@@ -86,12 +89,13 @@ public final class ConfirmHoldHandler {
                 checkJob(txn, caller, hold, gang, conflicts);
             }
             boolean open = conflicts.none();
-            int position = 0;
-            for (Allocation allocation : held) {
-                if (belongs(allocation, gang)) {
-                    conflicts.aboutPlacement(position++);
-                    checkAllocation(txn, allocation, open, conflicts);
-                }
+            List<Allocation> own = of(gang, held);
+            for (int position = 0; position < own.size(); position++) {
+                conflicts.aboutPlacement(position);
+                checkAllocation(txn, own.get(position), open, conflicts);
+            }
+            if (conflicts.none()) {
+                limits.ifPresent(rules -> rules.checkHeld(txn, gang, own, conflicts));
             }
             found.addAll(conflicts.list());
         }

@@ -88,6 +88,20 @@ final class Conflicts {
                 .build());
     }
 
+    /** Adds a conflict of the gang with a quota or a class limit. */
+    void exceeded(ConflictKind kind, String what, String message, Amount amount) {
+        found.add(conflict(kind, "", what, what + ": " + message)
+                .setAsked(amount.requested())
+                .setFree(amount.free())
+                .build());
+    }
+
+    void reserved(String node, String reservation, String message) {
+        String what = "reservation " + reservation;
+        found.add(conflict(ConflictKind.CONFLICT_KIND_RESERVATION, node, what, node + " " + what + ": " + message)
+                .build());
+    }
+
     void quarantined(String node, int ordinal) {
         add(ConflictKind.CONFLICT_KIND_QUARANTINED, node, "device " + ordinal, "quarantined", "a healthy device");
     }
@@ -96,6 +110,10 @@ final class Conflicts {
     record Amount(long requested, long free) {}
 
     private PlanConflict.Builder conflict(ConflictKind kind, String node, String what, String value, String expected) {
+        return conflict(kind, node, what, Names.message(node.isEmpty() ? what : node + " " + what, value, expected));
+    }
+
+    private PlanConflict.Builder conflict(ConflictKind kind, String node, String what, String message) {
         return PlanConflict.newBuilder()
                 .setKind(kind)
                 .setGang(gang)
@@ -103,7 +121,7 @@ final class Conflicts {
                 .setJobUid(jobUid)
                 .setNode(node)
                 .setWhat(what)
-                .setMessage(Names.message(node.isEmpty() ? what : node + " " + what, value, expected));
+                .setMessage(message);
     }
 
     private static String owner(Allocation holder) {

@@ -16,6 +16,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.job.JobAllocations;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +97,7 @@ final class GangCommit {
     }
 
     private Result run() {
+        ClusterState before = txn.state();
         boolean moves = !gang.getMove().isEmpty();
         Evictor evictor = new Evictor(txn, conflicts, commitContext);
         if (!moves) {
@@ -108,6 +110,9 @@ final class GangCommit {
             place();
         } else if (gang.getEvictionsCount() == 0) {
             conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, "gang", "empty", "placements or evictions");
+        }
+        if (commitContext.limits().isPresent() && gang.getPlacementsCount() > 0 && conflicts.none()) {
+            commitContext.limits().get().checkPlaced(before, txn, gang, conflicts);
         }
         if (!conflicts.none()) {
             return new Result(Optional.empty(), conflicts.list());

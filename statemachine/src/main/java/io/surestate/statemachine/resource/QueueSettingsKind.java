@@ -10,7 +10,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** The starvation limit, the settings of fair share and strict Slurm mode. Deleting the object restores their defaults. */
+/** The starvation limit, the settings of fair share, strict Slurm mode and limits on external schedulers. Deleting the object restores their defaults. */
 public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> {
     private static final QueueSettings DEFAULTS = QueueSettings.newBuilder()
             .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -40,6 +40,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
 
     @Override
     public int levelOf(ClusterQueueSettings settings) {
+        if (settings.getLimitExternalSchedulers()) {
+            return FeatureLevels.EXTERNAL_LIMITS;
+        }
         return settings.getUserFairShare() || settings.getStrictSlurm() ? FeatureLevels.JOB_CLASSES : level();
     }
 
@@ -61,6 +64,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
 
     private static QueueSettings row(ClusterQueueSettings object) {
         QueueSettings.Builder row = QueueSettings.newBuilder();
+        if (object.getLimitExternalSchedulers()) {
+            row.setLimitExternalSchedulers(true);
+        }
         if (object.getStrictSlurm()) {
             row.setStrictSlurm(true);
         }
@@ -73,6 +79,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
     private static ClusterQueueSettings object(QueueSettings row) {
         QueueSettings effective = DEFAULTS.toBuilder().mergeFrom(row).build();
         ClusterQueueSettings.Builder object = ClusterQueueSettings.newBuilder();
+        if (row.getLimitExternalSchedulers()) {
+            object.setLimitExternalSchedulers(true);
+        }
         if (row.getStrictSlurm()) {
             object.setStrictSlurm(true);
         }

@@ -27,7 +27,8 @@ public final class ClusterState {
             HoldTable.EMPTY,
             RequestTable.EMPTY,
             ResourceTable.EMPTY,
-            DomainTable.EMPTY);
+            DomainTable.EMPTY,
+            QuotaTable.DISABLED);
 
     private final long revision;
     private final long term;
@@ -38,6 +39,7 @@ public final class ClusterState {
     private final RequestTable requests;
     private final ResourceTable resources;
     private final DomainTable domains;
+    private final QuotaTable quotas;
 
     ClusterState(
             long revision,
@@ -48,7 +50,8 @@ public final class ClusterState {
             HoldTable holds,
             RequestTable requests,
             ResourceTable resources,
-            DomainTable domains) {
+            DomainTable domains,
+            QuotaTable quotas) {
         this.revision = revision;
         this.term = term;
         this.meta = meta;
@@ -58,6 +61,7 @@ public final class ClusterState {
         this.requests = requests;
         this.resources = resources;
         this.domains = domains;
+        this.quotas = quotas;
     }
 
     /** Before the first entry. */
@@ -92,6 +96,11 @@ public final class ClusterState {
     /** Power budgets and fabric pools, with their use. */
     public DomainTable domains() {
         return domains;
+    }
+
+    /** The usage that counts towards quotas and class limits. */
+    public QuotaTable quotas() {
+        return quotas;
     }
 
     /** Live allocations that use cluster-wide resources, by node, then by id. */
@@ -365,6 +374,7 @@ public final class ClusterState {
                 + nodes.bytes()
                 + holds.bytes()
                 + requests.bytes()
+                + quotas.heapBytes()
                 + resources.heapBytes();
     }
 
@@ -376,12 +386,13 @@ public final class ClusterState {
     /** The same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
-        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources, domains);
+        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources, domains, quotas);
     }
 
     public ClusterState apply(Change change) {
         ClusterState after = change.accept(new StateChange(this));
-        return domains.follows(change) ? after.with(domains.after(change, this, after)) : after;
+        after = domains.follows(change) ? after.with(domains.after(change, this, after)) : after;
+        return quotas.follows(after) ? after.with(quotas.after(change, this, after)) : after;
     }
 
     public ClusterState apply(List<Change> changes) {
@@ -410,30 +421,34 @@ public final class ClusterState {
 
     ClusterState with(ClusterMeta changed) {
         NodeTable counting = nodes.counting(changed.getCountablesList());
-        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, resources, domains);
+        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, resources, domains, quotas);
     }
 
     private ClusterState with(DomainTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, resources, changed);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, resources, changed, quotas);
+    }
+
+    ClusterState with(QuotaTable changed) {
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, resources, domains, changed);
     }
 
     ClusterState with(JobTable changed) {
-        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, resources, domains);
+        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, resources, domains, quotas);
     }
 
     ClusterState with(NodeTable changed) {
-        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, resources, domains);
+        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, resources, domains, quotas);
     }
 
     ClusterState with(HoldTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, resources, domains);
+        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, resources, domains, quotas);
     }
 
     ClusterState with(RequestTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, resources, domains);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, resources, domains, quotas);
     }
 
     ClusterState with(ResourceTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, changed, domains);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, changed, domains, quotas);
     }
 }

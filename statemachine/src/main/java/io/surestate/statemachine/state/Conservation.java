@@ -45,6 +45,7 @@ public final class Conservation {
                 found,
                 state.domains().equals(DomainTable.of(state.resources(), state.nodes())),
                 "use of budgets and fabric pools");
+        expect(found, state.quotas().countsSameAs(QuotaTable.of(state)), "usage of quotas and class limits");
         found.addAll(new ConsumableAudit(state.nodes().stream()
                         .flatMap(node -> node.allocations().stream())
                         .toList())

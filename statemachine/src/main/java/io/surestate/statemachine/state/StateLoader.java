@@ -64,7 +64,7 @@ public final class StateLoader {
             table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
                     .withSpares(spares.getOrDefault(job.getUid(), 0)));
         }
-        return new ClusterState(
+        ClusterState state = new ClusterState(
                 revision,
                 term,
                 meta,
@@ -73,6 +73,8 @@ public final class StateLoader {
                 holds,
                 RequestTable.of(outcomes),
                 resources,
-                DomainTable.of(resources, nodes.byName().values()));
+                DomainTable.of(resources, nodes.byName().values()),
+                QuotaTable.DISABLED);
+        return state.with(QuotaTable.of(state));
     }
 }

@@ -29,5 +29,7 @@ public enum SimFeature {
     /** Jobs have two classes, of which one preempts the other. Their nodes and limits keep changing. */
     JOB_CLASSES,
     /** Queued elements are changed alone, throttles change, and finished jobs and elements are requeued. */
-    ELEMENT_CHANGES
+    ELEMENT_CHANGES,
+    /** Limits apply to external schedulers most of the time, and a quota and a reservation keep changing. */
+    EXTERNAL_LIMITS
 }

@@ -20,6 +20,7 @@ import io.surestate.testkit.check.EntryRules;
 import io.surestate.testkit.check.GateRules;
 import io.surestate.testkit.check.HoldRules;
 import io.surestate.testkit.check.LedgerRules;
+import io.surestate.testkit.check.LimitRules;
 import io.surestate.testkit.check.LossRules;
 import io.surestate.testkit.check.RequestRules;
 import io.surestate.testkit.check.ServiceRules;
@@ -45,6 +46,7 @@ final class SimInvariants {
     private final EntryRules rules = new EntryRules();
     private final RequestRules requests = new RequestRules();
     private final LedgerRules ledger = new LedgerRules();
+    private final LimitRules limits = new LimitRules();
     private final GateRules gates = new GateRules();
     private final ServiceRules services = new ServiceRules();
     private final LossRules losses = new LossRules();
@@ -126,6 +128,7 @@ final class SimInvariants {
         expectNone(requests.add(world.oracle().entry(entry.revision()), entry));
         expectNone(ledger.add(world.oracle().entry(entry.revision()), entry));
         expectNone(holds.add(entry, world.faults().quietMillis() > QUIET_MILLIS));
+        expectNone(limits.add(world.oracle().entry(entry.revision()), entry));
         expectNone(gates.add(entry));
         expectNone(losses.add(entry));
         expectNone(services.add(world.oracle().entry(entry.revision()), entry));

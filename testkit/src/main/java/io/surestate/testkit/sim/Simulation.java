@@ -101,6 +101,9 @@ public final class Simulation {
         if (settings.has(SimFeature.JOB_CLASSES)) {
             new SimClasses(world).begin();
         }
+        if (settings.has(SimFeature.EXTERNAL_LIMITS)) {
+            new SimLimits(world).begin();
+        }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
         runUntil(settings.faultMillis());

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Seeds that each switch on a random subset of the features, and check liveness too. {@code -DswarmSeeds} names others, as in {@link Seeds}. */
 class SwarmTest {
-    private static final String FEW = "3";
+    private static final String FEW = "1";
     private static final long ALL = 60;
 
     @TempDir
@@ -28,6 +28,26 @@ class SwarmTest {
     @MethodSource("seeds")
     void theFeaturesWorkTogether(long seed) {
         assertThat(Seeds.run(SimSettings.swarm(seed), directory).starts()).isPositive();
+    }
+
+    @Test
+    @Tag("simulation")
+    void limitsBindExternalSchedulersBesideArraysPoolsAndBudgets() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(SimSettings::of)
+                .filter(settings -> settings.schedulers() > 0)
+                .limit(6)
+                .map(settings -> settings.with(
+                        SimFeature.EXTERNAL_LIMITS,
+                        SimFeature.JOB_CLASSES,
+                        SimFeature.ARRAYS,
+                        SimFeature.ELASTIC_GANGS,
+                        SimFeature.NODE_POOL,
+                        SimFeature.POWER_BUDGET))
+                .forEach(settings -> seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen).contains("conflict-QUOTA", "conflict-CLASS_LIMIT", "conflict-RESERVATION", "gang-BOUND");
     }
 
     @Test

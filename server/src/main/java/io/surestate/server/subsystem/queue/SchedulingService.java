@@ -24,6 +24,7 @@ import io.surestate.api.v1.ListTenantsRequest;
 import io.surestate.api.v1.ListTenantsResponse;
 import io.surestate.api.v1.PutTenantRequest;
 import io.surestate.api.v1.PutTenantResponse;
+import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetQueueSettingsRequest;
@@ -225,10 +226,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             Function<CommandOutcome, R> reply) {
         int level = command.hasPutTenant()
                 ? TenantHandler.levelFor(command.getPutTenant().getTenant())
-                : command.getSetQueueSettings().getSettings().hasUserFairShare()
-                                || command.getSetQueueSettings().getSettings().hasStrictSlurm()
-                        ? FeatureLevels.JOB_CLASSES
-                        : FeatureLevels.TENANTS;
+                : levelFor(command.getSetQueueSettings().getSettings());
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
@@ -236,6 +234,13 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                 command,
                 view -> Problems.belowLevel(view, level),
                 reply));
+    }
+
+    private static int levelFor(QueueSettings changed) {
+        if (changed.hasLimitExternalSchedulers()) {
+            return FeatureLevels.EXTERNAL_LIMITS;
+        }
+        return changed.hasUserFairShare() || changed.hasStrictSlurm() ? FeatureLevels.JOB_CLASSES : FeatureLevels.TENANTS;
     }
 
     @Override

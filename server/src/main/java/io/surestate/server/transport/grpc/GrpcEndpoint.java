@@ -40,7 +40,7 @@ public final class GrpcEndpoint {
                 .intercept(LeaderCalls.recogniseForwarded());
         tls.ifPresent(builder::sslContext);
         services.forEach(service -> builder.addService(ServerInterceptors.intercept(
-                MalformedRequests.refusedBy(() -> ServerInterceptors.intercept(service, new LegacyEventKinds())),
+                MalformedRequests.refusedBy(() -> ServerInterceptors.intercept(service, new LegacyClients())),
                 messages)));
         return builder.build();
     }

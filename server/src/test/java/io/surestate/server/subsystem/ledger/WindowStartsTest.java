@@ -1,0 +1,47 @@
+package io.surestate.server.subsystem.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.api.v1.Recurrence;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.SetQueueSettings;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WindowStartsTest {
+    private final VirtualCluster cluster = VirtualCluster.empty();
+
+    private List<Instant> startsOn(String node) {
+        Plan.Builder plan = Plan.newBuilder();
+        plan.addGangsBuilder().addPlacementsBuilder().setNode(node);
+        return WindowStarts.of(cluster.state(), plan.build(), Instant.parse("2031-07-01T12:00:00Z").toEpochMilli()).stream()
+                .map(start -> Instant.ofEpochMilli(start.getStartMillis()))
+                .toList();
+    }
+
+    @Test
+    void aWindowKeepsItsLocalTimeAndIsSentOnlyWhereItMatters() {
+        PutResources.Builder put = PutResources.newBuilder();
+        put.addResourcesBuilder()
+                .getReservationBuilder()
+                .setName("nightly")
+                .addNodes("n1")
+                .setStartMillis(Instant.parse("2031-01-31T21:00:00Z").toEpochMilli())
+                .setDurationMillis(60_000)
+                .setRepeat(Recurrence.RECURRENCE_DAILY)
+                .setTimeZone("Europe/Berlin");
+        cluster.apply(Envelope.newBuilder().setPutResources(put));
+        assertThat(startsOn("n1")).isEmpty();
+
+        cluster.apply(Envelope.newBuilder()
+                .setSetQueueSettings(SetQueueSettings.newBuilder()
+                        .setSettings(QueueSettings.newBuilder().setLimitExternalSchedulers(true))));
+        assertThat(startsOn("n1")).containsExactly(Instant.parse("2031-07-01T20:00:00Z"));
+        assertThat(startsOn("n2")).isEmpty();
+    }
+}
