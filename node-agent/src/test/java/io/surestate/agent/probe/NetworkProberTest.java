@@ -111,6 +111,8 @@ class NetworkProberTest {
             q{ model = "a,b" , priority="1", } | 3
             q{model="c"} | 0
             idle | 0
+            named | 24
+            named{priority="1"} | 8
             """)
     void aSelectorChoosesSeriesAndADeclaredGaugeWithoutAnyIsZero(String selector, double load) {
         answer(200, """
@@ -118,6 +120,8 @@ class NetworkProberTest {
                 q{model="a,b",priority=""} 5
                 q{model="a,b",priority="1"} 3
                 q{priority="2",} 4
+                named{"my label"="a", "a=}"="b", "priority"="1"} 8
+                named{"my label"="a"} 16
                 """);
 
         assertThat(prober.scrape(probe("").toBuilder()
