@@ -70,8 +70,7 @@ final class OpenMpiDetection {
     /** The launcher; empty if PMI-1 is enough. */
     Optional<String> launcherFor(List<String> command, String mpi) throws IOException {
         Optional<Path> program = find(command.get(0));
-        String head = program.isPresent() ? head(program.get()) : "";
-        boolean binary = head.startsWith("ELF", 1);
+        String head = head(program);
         // An environment's Python is often named by its path, without the environment on PATH.
         List<Path> launchers = Stream.concat(
                         program.map(Path::getParent).filter(own -> !path.contains(own)).stream(), path.stream())
@@ -88,9 +87,8 @@ final class OpenMpiDetection {
             throw CliException.refused(
                     "srun: " + command.get(0) + " uses Open MPI (expected: its mpirun on PATH, or --mpi=none)");
         }
-        boolean wanted = isNamedBy(mpi)
-                || (mpi.isEmpty() && ((!binary && MPI4PY.matcher(head).find()) || runsMpi4py(command)));
-        if (!wanted || (binary && MPICH.matcher(head).find())) {
+        boolean wanted = isNamedBy(mpi) || (mpi.isEmpty() && usesMpi4py(head, command));
+        if (!wanted || (isBinary(head) && MPICH.matcher(head).find())) {
             return Optional.empty();
         }
         // The first installation on PATH is the one that the script has chosen.
@@ -104,11 +102,8 @@ final class OpenMpiDetection {
 
     /** Returns whether the program is linked against Open MPI or imports mpi4py. */
     boolean mayBeUsedBy(List<String> command) throws IOException {
-        Optional<Path> program = command.stream().findFirst().flatMap(this::find);
-        String head = program.isPresent() ? head(program.get()) : "";
-        return namesOpenMpi(head)
-                || (!head.startsWith("ELF", 1) && MPI4PY.matcher(head).find())
-                || runsMpi4py(command);
+        String head = head(command.stream().findFirst().flatMap(this::find));
+        return namesOpenMpi(head) || usesMpi4py(head, command);
     }
 
     /** Returns whether a word of the command, its program or the script after that contains this text. */
@@ -126,7 +121,15 @@ final class OpenMpiDetection {
     }
 
     private static boolean namesOpenMpi(String head) {
-        return head.startsWith("ELF", 1) && OPEN_MPI.matcher(head).find();
+        return isBinary(head) && OPEN_MPI.matcher(head).find();
+    }
+
+    private static boolean isBinary(String head) {
+        return head.startsWith("ELF", 1);
+    }
+
+    private boolean usesMpi4py(String head, List<String> command) throws IOException {
+        return (!isBinary(head) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
     }
 
     /** Whether Python is given a script, a module or a command that uses mpi4py. */
@@ -166,6 +169,10 @@ final class OpenMpiDetection {
                 .map(entry -> entry.resolve(program))
                 .filter(Files::isRegularFile)
                 .findFirst();
+    }
+
+    private static String head(Optional<Path> file) throws IOException {
+        return file.isPresent() ? head(file.get()) : "";
     }
 
     private static String head(Path file) throws IOException {
