@@ -34,7 +34,10 @@ final class RolloutProgress {
         this.service = service;
         this.status = status;
         this.nowMillis = nowMillis;
-        // A version that was rolled out without replicas is tried when the first ones start.
+    }
+
+    /** Starts the trial of a version that was rolled out without replicas, once the first ones are wanted. */
+    void startTrialIfDue() {
         if (stage() == Stage.TRIAL && status.getDesired() > 0) {
             status.setRollout(RolloutState.ROLLOUT_STATE_PROGRESSING);
         }
@@ -119,16 +122,9 @@ final class RolloutProgress {
         int failures =
                 (recent || status.getRollout() == RolloutState.ROLLOUT_STATE_PROGRESSING ? status.getFailures() : 0)
                         + 1;
-        if (canFallBack()
-                && (failures >= ServiceLimits.ROLLOUT_FAILURES_MAX
-                        || failure.blame() == ObservedReplica.Blame.NEVER_READY)) {
-            fallBack(replica, failure.message());
-            return;
-        }
-        if (stage() != Stage.TRIAL
-                && service.getStatus().hasFallback()
-                && failures >= ServiceLimits.ROLLOUT_FAILURES_MAX) {
-            reverts = true;
+        boolean tooMany = failures >= ServiceLimits.ROLLOUT_FAILURES_MAX;
+        reverts = tooMany && stage() != Stage.TRIAL && service.getStatus().hasFallback();
+        if (reverts || (canFallBack() && (tooMany || failure.blame() == ObservedReplica.Blame.NEVER_READY))) {
             fallBack(replica, failure.message());
             return;
         }

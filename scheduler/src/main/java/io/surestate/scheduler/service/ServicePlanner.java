@@ -77,6 +77,7 @@ public final class ServicePlanner {
             int blockedStops,
             long nowMillis) {
         RolloutProgress rollout = new RolloutProgress(service, status, nowMillis);
+        rollout.startTrialIfDue();
         List<ObservedReplica> replicas = observed.stream().map(rollout::tried).toList();
         replicas.stream().filter(one -> one.job().isPresent()).forEach(one -> status.addReplicas(one.replica()));
         rollout.countFailures(replicas);
