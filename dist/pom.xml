@@ -143,6 +143,8 @@
             <configuration>
               <target>
                 <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-cp" />
+                  <arg pathref="maven.runtime.classpath" />
                   <arg file="src/build/java/Wheel.java" />
                   <arg file=".." />
                   <arg value="${project.version}" />
@@ -161,7 +163,7 @@
               <skip>${release.skip}</skip>
               <target>
                 <mkdir dir="${project.build.directory}/build-classes" />
-                <javac classpathref="maven.plugin.classpath" debug="true" destdir="${project.build.directory}/build-classes" includeantruntime="false" srcdir="src/build/java" />
+                <javac classpathref="maven.plugin.classpath" debug="true" destdir="${project.build.directory}/build-classes" excludes="Wheel.java" includeantruntime="false" srcdir="src/build/java" />
                 <java classname="Release" failonerror="true" fork="true">
                   <classpath>
                     <pathelement location="${project.build.directory}/build-classes" />

@@ -1,5 +1,12 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.rpc.Status;
+import io.grpc.ServiceDescriptor;
+import io.grpc.protobuf.ProtoFileDescriptorSupplier;
+import io.surestate.api.v1.SimulatorMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,24 +16,33 @@ import java.time.LocalDateTime;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Packs the Python client as a wheel, so that the build needs no Python. Arguments: repository, version, output directory. */
+/**
+ * Packs the Python client as a wheel, so that the build needs no Python. The class path must have the module proto. Arguments: repository,
+ * version, output directory.
+ */
 public final class Wheel {
+    private static final Pattern SERVICE = Pattern.compile("^service (\\w+)", Pattern.MULTILINE);
+
     private Wheel() {}
 
-    public static void main(String[] args) throws IOException, NoSuchAlgorithmException {
+    public static void main(String[] args) throws IOException, NoSuchAlgorithmException, ReflectiveOperationException {
         Path repository = Path.of(args[0]);
         String version = args[1].replace("-SNAPSHOT", ".dev0");
         String info = "surestate-" + version + ".dist-info/";
         Map<String, byte[]> files = new LinkedHashMap<>();
-        try (Stream<Path> sources = Files.list(repository.resolve("client/src/main/python/surestate"))) {
-            for (Path source : sources.filter(Files::isRegularFile).sorted().toList()) {
-                files.put("surestate/" + source.getFileName(), Files.readAllBytes(source));
+        Path python = repository.resolve("client/src/main/python");
+        try (Stream<Path> sources = Files.walk(python.resolve("surestate"))) {
+            for (Path source : sources.filter(Wheel::isSource).sorted().toList()) {
+                files.put(python.relativize(source).toString(), Files.readAllBytes(source));
             }
         }
+        files.put("surestate/scheduler/api.binpb", descriptors(repository));
         files.put(info + "LICENSE", Files.readAllBytes(repository.resolve("LICENSE")));
         files.put(
                 info + "METADATA",
@@ -34,8 +50,11 @@ public final class Wheel {
                         "Metadata-Version: 2.1",
                         "Name: surestate",
                         "Version: " + version,
-                        "Summary: Client for Surestate's HTTP API",
-                        "Requires-Python: >=3.9"));
+                        "Summary: Client for Surestate's HTTP API, and a library for schedulers",
+                        "Requires-Python: >=3.9",
+                        "Provides-Extra: scheduler",
+                        "Requires-Dist: grpcio>=1.51; extra == \"scheduler\"",
+                        "Requires-Dist: protobuf>=4.21; extra == \"scheduler\""));
         files.put(
                 info + "WHEEL",
                 lines("Wheel-Version: 1.0", "Generator: surestate", "Root-Is-Purelib: true", "Tag: py3-none-any"));
@@ -49,6 +68,39 @@ public final class Wheel {
                 zip.putNextEntry(entry);
                 zip.write(file.getValue());
             }
+        }
+    }
+
+    private static boolean isSource(Path file) {
+        return file.toString().endsWith(".py") || file.endsWith("py.typed");
+    }
+
+    /** The files that have a service, the messages of the simulator and gRPC's status, each after its imports. */
+    private static byte[] descriptors(Path repository) throws IOException, ReflectiveOperationException {
+        Map<String, FileDescriptorProto> files = new LinkedHashMap<>();
+        add(Status.getDescriptor().getFile(), files);
+        add(SimulatorMessage.getDescriptor().getFile(), files);
+        try (Stream<Path> protos = Files.list(repository.resolve("proto/src/main/protobuf/surestate/api/v1"))) {
+            for (Path proto : protos.sorted().toList()) {
+                Matcher service = SERVICE.matcher(Files.readString(proto));
+                if (service.find()) {
+                    ServiceDescriptor described = (ServiceDescriptor)
+                            Class.forName("io.surestate.api.v1." + service.group(1) + "Grpc")
+                                    .getMethod("getServiceDescriptor")
+                                    .invoke(null);
+                    add(((ProtoFileDescriptorSupplier) described.getSchemaDescriptor()).getFileDescriptor(), files);
+                }
+            }
+        }
+        // Python's own version of it must be used.
+        files.remove("google/protobuf/descriptor.proto");
+        return FileDescriptorSet.newBuilder().addAllFile(files.values()).build().toByteArray();
+    }
+
+    private static void add(FileDescriptor file, Map<String, FileDescriptorProto> files) {
+        if (!files.containsKey(file.getName())) {
+            file.getDependencies().forEach(imported -> add(imported, files));
+            files.put(file.getName(), file.toProto());
         }
     }
 

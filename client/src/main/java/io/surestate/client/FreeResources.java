@@ -68,6 +68,11 @@ public final class FreeResources implements FreeAmounts {
 
     /** Whether the node accepts placements: READY, neither cordoned nor draining, and its disk is not full. */
     public boolean schedulable() {
+        return isSchedulable(node);
+    }
+
+    /** Whether a node is {@link #schedulable}. */
+    public static boolean isSchedulable(Node node) {
         NodeStatus status = node.getStatus();
         return status.getState() == NodeState.NODE_STATE_READY
                 && !status.hasCordon()

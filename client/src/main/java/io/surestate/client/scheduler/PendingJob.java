@@ -1,0 +1,107 @@
+package io.surestate.client.scheduler;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.JobGates;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** A job that waits for a placement. Belongs to the scheduler's thread. */
+public final class PendingJob {
+    // What the library remembers, until the job has another version. Times are in the milliseconds of the scheduler's loop.
+    String reason;
+    long reportAt;
+    long backoffMillis;
+    long retryAt;
+    long retryRevision;
+    final Set<String> excluded = new HashSet<>();
+
+    private Job message;
+    private List<Task> tasks = List.of();
+
+    PendingJob(Job message) {
+        this.message = message;
+        this.reason = message.getStatus().getSchedulerReason();
+    }
+
+    /** Takes a newer message, unless a plan for this one would no longer suit it. */
+    boolean update(Job newer) {
+        boolean same = newer.getGeneration() == message.getGeneration()
+                && newer.getStatus().getAttempt() == message.getStatus().getAttempt()
+                && newer.getStatus().getPhase() == message.getStatus().getPhase()
+                && (moving() || JobGates.isSchedulable(newer));
+        if (same) {
+            message = newer;
+        }
+        return same;
+    }
+
+    public Job message() {
+        return message;
+    }
+
+    public String uid() {
+        return message.getUid();
+    }
+
+    public String name() {
+        return message.getName();
+    }
+
+    public String tenant() {
+        return message.getTenant();
+    }
+
+    public int priority() {
+        return message.getSpec().getPriority();
+    }
+
+    /** Whether it runs, and must leave a draining node. */
+    public boolean moving() {
+        return message.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+    }
+
+    /** The tasks that it wants, group after group. */
+    public List<Task> tasks() {
+        if (tasks.isEmpty()) {
+            tasks = message.getSpec().getGroupsList().stream()
+                    .flatMap(group ->
+                            IntStream.range(0, GroupSize.target(group)).mapToObj(index -> new Task(this, group, index)))
+                    .toList();
+        }
+        return tasks;
+    }
+
+    /** Whether it has topology rules, spares, or requests beyond cores, memory and devices. */
+    public boolean needsBuiltin() {
+        return message.getSpec().getTopology().getSerializedSize() > 0
+                || message.getSpec().getGroupsList().stream()
+                        .anyMatch(group -> group.getTopology().getSerializedSize() > 0
+                                || group.getSpares() > 0
+                                || Task.isBuiltinOnly(group));
+    }
+
+    /** Equal for jobs that the built-in placer treats alike. */
+    List<Object> requirements() {
+        JobSpec spec = message.getSpec();
+        List<TaskGroup> groups = spec.getGroupsList().stream()
+                .map(group -> group.toBuilder()
+                        .clearName()
+                        .clearCommand()
+                        .clearEnv()
+                        .build())
+                .toList();
+        return List.of(
+                tenant(),
+                spec.getTimeLimitMillis(),
+                spec.getTypeValue(),
+                spec.getClassification().getTypeValue(),
+                spec.getTopology(),
+                groups);
+    }
+}

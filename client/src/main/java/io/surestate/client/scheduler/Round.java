@@ -1,0 +1,277 @@
+package io.surestate.client.scheduler;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Names;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.PlaceGangRequest;
+import io.surestate.api.v1.PlaceGangResponse;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.client.SurestateException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** What a scheduler sees, and where it places tasks. Nothing is sent before its function returns. Not thread-safe. */
+public final class Round {
+    private final Cache cache;
+    private final List<PendingJob> jobs;
+    private final Set<PendingJob> offered;
+    private final Map<String, Node> byName;
+    private final List<Node> nodes;
+    private final long nowMillis;
+    private final Function<PlaceGangRequest, PlaceGangResponse> placer;
+    private final List<Allocation> leaving;
+    private final Map<PendingJob, Map<Slot, Placement>> placed = new LinkedHashMap<>();
+    private final Map<PendingJob, String> reasons = new HashMap<>();
+
+    /** The placer's reasons by request, until resources are given back. */
+    private final Map<Object, String> misfits = new HashMap<>();
+
+    /** Why the placer is not asked again in this round. */
+    private String failure = "";
+
+    private record Slot(String group, int index) {}
+
+    /** A complete gang, with its job. */
+    record Decision(PendingJob job, String tenant, GangPlacement gang) {}
+
+    /** With leaving allocations, the one job moves. */
+    Round(
+            Cache cache,
+            Collection<PendingJob> jobs,
+            long nowMillis,
+            Function<PlaceGangRequest, PlaceGangResponse> placer,
+            List<Allocation> leaving) {
+        this.cache = cache;
+        this.jobs = jobs.stream()
+                .sorted(Comparator.comparingInt(PendingJob::priority).reversed().thenComparing(PendingJob::uid))
+                .toList();
+        this.offered = new HashSet<>(jobs);
+        this.byName = leaving.isEmpty()
+                ? cache.nodes()
+                : cache.nodesWithout(this.jobs.get(0).uid());
+        this.nodes = List.copyOf(byName.values());
+        this.nowMillis = nowMillis;
+        this.placer = placer;
+        this.leaving = leaving;
+    }
+
+    /** Those that can be placed now, by priority and then by age. */
+    public List<PendingJob> jobs() {
+        return jobs;
+    }
+
+    /** Those that take tasks, by name. */
+    public List<Node> nodes() {
+        return nodes;
+    }
+
+    /** Cluster time. */
+    public long nowMillis() {
+        return nowMillis;
+    }
+
+    /** The running jobs of all schedulers. */
+    public List<Job> running() {
+        return cache.jobs().stream()
+                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                        && !job.getStatus().hasArray())
+                .toList();
+    }
+
+    /** Gives the task cores, memory and devices of a node that it fits, the fullest first, and deducts them. */
+    public void place(Task task, Node node) {
+        placeAmong(task, node, ordinal -> true);
+    }
+
+    /** Places the task, and chooses its devices from those with these ordinals. */
+    public void place(Task task, Node node, Collection<Integer> devices) {
+        placeAmong(task, node, devices::contains);
+    }
+
+    private void placeAmong(Task task, Node node, IntPredicate among) {
+        requireOffered(task.job());
+        Slot slot = new Slot(task.group().getName(), task.index());
+        String which = "task " + slot.group() + "/" + slot.index() + " of job " + task.job().name();
+        if (placed.getOrDefault(task.job(), Map.of()).containsKey(slot)) {
+            throw new IllegalArgumentException(which + ": placed twice (expected: once)");
+        }
+        Claim.Builder claim = node.claim(task, among)
+                .filter(any -> node.equals(byName.get(node.name())))
+                .orElseThrow(() -> new IllegalArgumentException(which + ": does not fit " + node.name()
+                        + " (expected: a node of this round for which fits holds)"));
+        take(
+                task.job(),
+                Placement.newBuilder()
+                        .setGroup(slot.group())
+                        .setIndex(slot.index())
+                        .setNode(node.name())
+                        .setNodeEpoch(node.message().getStatus().getEpoch())
+                        .setClaim(claim)
+                        .build());
+    }
+
+    /** Has the built-in placer place the whole job. If it cannot, the job is left pending with the placer's reason. */
+    public boolean placeBuiltin(PendingJob job) {
+        return placeBuiltinOn(job, List.of());
+    }
+
+    /** Has the built-in placer place the whole job on some of these nodes. */
+    public boolean placeBuiltin(PendingJob job, Collection<Node> among) {
+        if (among.isEmpty()) {
+            leavePending(job, "its scheduler offers it no node");
+            return false;
+        }
+        return placeBuiltinOn(job, among.stream().map(Node::name).toList());
+    }
+
+    private boolean placeBuiltinOn(PendingJob job, List<String> names) {
+        leavePending(job, "");
+        Object request = List.of(job.requirements(), names);
+        String reason = failure.isEmpty() ? misfits.getOrDefault(request, "") : failure;
+        reason = reason.isEmpty() ? askPlacer(job, names) : reason;
+        if (!reason.isEmpty()) {
+            reasons.put(job, reason);
+            misfits.put(request, reason);
+        }
+        return reason.isEmpty();
+    }
+
+    /** Gives back what the job's tasks have got in this round, and tells its owner why it waits. */
+    public void leavePending(PendingJob job, String reason) {
+        requireOffered(job);
+        Map<Slot, Placement> undone = placed.remove(job);
+        if (undone != null) {
+            undone.values().forEach(placement -> add(placement, 1));
+            misfits.clear();
+        }
+        reasons.put(job, reason);
+    }
+
+    private void requireOffered(PendingJob job) {
+        if (!offered.contains(job)) {
+            throw new IllegalArgumentException(Names.message("job", job.name(), "one of this round"));
+        }
+    }
+
+    private void take(PendingJob job, Placement placement) {
+        placed.computeIfAbsent(job, none -> new LinkedHashMap<>())
+                .put(new Slot(placement.getGroup(), placement.getIndex()), placement);
+        add(placement, -1);
+    }
+
+    private void add(Placement placement, int sign) {
+        Node node = byName.get(placement.getNode());
+        if (node != null) {
+            node.add(placement.getClaim(), sign);
+            cache.touch(node.name());
+        }
+    }
+
+    /** Returns why it does not fit. */
+    private String askPlacer(PendingJob job, List<String> names) {
+        PlaceGangRequest.Builder request = PlaceGangRequest.newBuilder()
+                .setTenant(job.tenant())
+                .setJobUid(job.uid())
+                .addAllNodes(names)
+                .addAllAssumed(cache.assumed().values());
+        placed.forEach((other, placements) -> request.addAssumed(gang(other, placements)));
+        int assumed = request.getAssumedList().stream()
+                .mapToInt(GangPlacement::getPlacementsCount)
+                .sum();
+        if (assumed > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
+            failure = "its scheduler first commits the jobs before it";
+            return failure;
+        }
+        PlaceGangResponse response;
+        try {
+            response = placer.apply(request.build());
+        } catch (SurestateException failed) {
+            failure = "the built-in placer did not answer: "
+                    + (failed.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
+                            ? "it needs servers of version 0.5.0"
+                            : failed.getMessage());
+            return failure;
+        }
+        if (!response.hasGang()) {
+            return response.getReason().isEmpty() ? "it does not fit" : response.getReason();
+        }
+        response.getGang().getPlacementsList().forEach(placement -> take(job, placement));
+        return "";
+    }
+
+    private static GangPlacement.Builder gang(PendingJob job, Map<Slot, Placement> placements) {
+        return GangPlacement.newBuilder()
+                .setJobUid(job.uid())
+                .setGeneration(job.message().getGeneration())
+                .setAttempt(job.message().getStatus().getAttempt())
+                .addAllPlacements(placements.values());
+    }
+
+    /** Calls the function. Returns the gangs that are complete, and assumes them. */
+    List<Decision> run(Consumer<Round> function) {
+        function.accept(this);
+        List<Decision> decisions = new ArrayList<>();
+        placed.forEach((job, placements) -> {
+            if (job.message().getSpec().getGroupsList().stream().allMatch(group -> isComplete(group, placements))) {
+                decisions.add(new Decision(job, job.tenant(), withMove(gang(job, placements))));
+            }
+        });
+        decisions.forEach(decision -> cache.assume(decision.gang()));
+        for (PendingJob job : jobs) {
+            // A conflict stays the reason while it keeps the job off some nodes.
+            if (!cache.assumed().containsKey(job.uid()) && job.excluded.isEmpty()) {
+                job.reason = reason(job);
+            }
+        }
+        return decisions;
+    }
+
+    /** An elastic group may lack its last tasks. */
+    private static boolean isComplete(TaskGroup group, Map<Slot, Placement> placements) {
+        int[] tasks = IntStream.range(0, group.getCount())
+                .filter(index -> placements.containsKey(new Slot(group.getName(), index)))
+                .toArray();
+        return tasks.length >= GroupSize.min(group) && tasks[tasks.length - 1] < tasks.length;
+    }
+
+    private GangPlacement withMove(GangPlacement.Builder gang) {
+        for (Allocation allocation : leaving) {
+            gang.setMove("node " + leaving.get(0).getNode() + " is draining")
+                    .addEvictionsBuilder()
+                    .getAllocationBuilder()
+                    .setNode(allocation.getNode())
+                    .setId(allocation.getId())
+                    .setEpoch(allocation.getEpoch());
+        }
+        return gang.build();
+    }
+
+    private String reason(PendingJob job) {
+        if (placed.containsKey(job)) {
+            return "its scheduler has placed only some of its tasks";
+        }
+        String reason = reasons.getOrDefault(job, "");
+        boolean misleads = !reason.isEmpty()
+                && job.message().getSpec().getGroupsList().stream().anyMatch(Task::isBuiltinOnly)
+                && !misfits.containsValue(reason);
+        return misleads ? reason + "; it has requests that only the built-in placer assigns" : reason;
+    }
+}

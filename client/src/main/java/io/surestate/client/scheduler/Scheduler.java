@@ -1,0 +1,320 @@
+package io.surestate.client.scheduler;
+
+import io.surestate.api.Names;
+import io.surestate.api.limits.ClientLimits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.PlaceGangRequest;
+import io.surestate.api.v1.PlaceGangResponse;
+import io.surestate.api.v1.SchedulersGrpc;
+import io.surestate.api.v1.SetPendingReasonRequest;
+import io.surestate.api.v1.WatchRequest;
+import io.surestate.client.ClusterClient;
+import io.surestate.client.ResumingWatch;
+import io.surestate.client.SurestateException;
+import io.surestate.client.WatchBatch;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One copy of a scheduler. The thread in {@link #run()} owns the state; the others hand it their results. Single use.
+ *
+ * <pre>{@code Scheduler.run("mine", round -> round.jobs().forEach(round::placeBuiltin));}</pre>
+ */
+public final class Scheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
+    private static final long ROUND_MILLIS = 1_000;
+    private static final long BACKOFF_MILLIS_MIN = 100;
+    private static final long BACKOFF_MILLIS_MAX = 10_000;
+    private static final long PERMANENT_MILLIS = 300_000;
+    private static final long EXCLUDED_MILLIS = 10_000;
+    private static final Duration PLACER_MAX = Duration.ofSeconds(10);
+    private static final Duration REASON_INTERVAL = Duration.ofSeconds(5);
+    private static final long REASON_COST_MILLIS = 10;
+    private static final int REASON_CHARS_MAX = 500;
+    private static final int CALLS_MAX = 16;
+    private static final int INBOX_MAX = 1_024;
+
+    private final String name;
+    private final Consumer<Round> function;
+    private final ClusterClient client;
+    private final long originNanos = System.nanoTime();
+    private final BlockingQueue<Runnable> inbox = new ArrayBlockingQueue<>(INBOX_MAX);
+    private final Lease lease;
+    private final Plans plans;
+
+    /** Two of its threads watch and keep the lease. */
+    private final ExecutorService threads = Executors.newFixedThreadPool(CALLS_MAX + 2, work -> {
+        Thread thread = new Thread(work, "surestate-scheduler");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private Cache cache;
+    private long roundAt;
+    private long pausedUntil;
+    private long reportsAt;
+
+    private interface Work {
+        void run() throws InterruptedException, ExecutionException;
+    }
+
+    /** Creates a scheduler for the jobs that ask for this name. The client stays the caller's to close. */
+    public Scheduler(String name, Consumer<Round> function, ClusterClient client) {
+        this.name = valid(name);
+        this.function = function;
+        this.client = client;
+        this.lease = new Lease(name, client, this::millis);
+        this.plans = new Plans(name, client);
+        this.cache = new Cache(name, "");
+    }
+
+    /**
+     * Schedules the jobs that ask for this name: on the trace if {@code ssctl simulate} has started the program, and else on the cluster
+     * that SSCTL_SERVER names, with SSCTL_CA, SSCTL_TOKEN, SSCTL_TOKEN_FILE, SSCTL_CERT and SSCTL_KEY, until the thread is interrupted.
+     */
+    public static void run(String name, Consumer<Round> function) {
+        Variables variables = new Variables(System.getenv());
+        if (variables.simulator().isPresent()) {
+            Simulation.run(variables.simulator().get(), valid(name), function);
+            return;
+        }
+        try (ClusterClient client =
+                new ClusterClient(variables.servers(), new SecureRandom(), variables.credentials())) {
+            new Scheduler(name, function, client).run();
+        }
+    }
+
+    /**
+     * Runs until the thread is interrupted. An outage does not end it.
+     *
+     * @throws SurestateException the cluster refuses this caller
+     */
+    public void run() {
+        start(() -> lease.keep(() -> inbox.offer(this::wake)));
+        start(this::watch);
+        try {
+            while (true) {
+                Runnable first = inbox.poll(Math.max(roundAt, pausedUntil) - millis(), TimeUnit.MILLISECONDS);
+                if (first != null) {
+                    List<Runnable> all = new ArrayList<>(List.of(first));
+                    inbox.drainTo(all);
+                    all.forEach(Runnable::run);
+                }
+                long now = millis();
+                if (now >= Math.max(roundAt, pausedUntil)) {
+                    roundAt = now + ROUND_MILLIS;
+                    if (cache.revision() > 0 && lease.isActive()) {
+                        client.clusterTime().nowMillis().ifPresent(clusterMillis -> decide(now, clusterMillis));
+                        reportReasons(now);
+                    }
+                }
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static String valid(String name) {
+        if (name.equals(Names.SCHEDULER_DEFAULT)
+                || Names.subdomainProblem("name", name).isPresent()) {
+            throw new IllegalArgumentException(
+                    Names.message("name", name, "lower-case letters, digits, '-' and '.', and not default"));
+        }
+        return name;
+    }
+
+    private long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNanos);
+    }
+
+    /** An exception of the work ends {@link #run()}. */
+    private void start(Work work) {
+        threads.execute(() -> {
+            try {
+                try {
+                    work.run();
+                } catch (RuntimeException | ExecutionException failed) {
+                    if (!threads.isShutdown()) {
+                        inbox.put(() -> {
+                            throw failed instanceof RuntimeException same ? same : new IllegalStateException(failed);
+                        });
+                    }
+                }
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private void wake() {
+        roundAt = 0;
+    }
+
+    private void watch() throws InterruptedException, ExecutionException {
+        String tenant = lease.tenant();
+        WatchRequest.Builder request = WatchRequest.newBuilder().setInitialList(true);
+        request.getFilterBuilder().setJobs(true).setNodes(true).setAllocations(true);
+        Duration patience = Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS);
+        try (ResumingWatch watch = new ResumingWatch(client, request.build(), patience)) {
+            Cache listing = new Cache(name, tenant);
+            while (!Thread.currentThread().isInterrupted()) {
+                WatchBatch batch = next(watch).orElse(null);
+                if (batch == null) {
+                    continue;
+                }
+                if (batch.kind() == WatchBatch.Kind.CHANGES) {
+                    inbox.put(() -> {
+                        if (cache.apply(batch.events(), batch.revision())) {
+                            wake();
+                        }
+                    });
+                    continue;
+                }
+                Cache listed = batch.kind() == WatchBatch.Kind.LIST_BEGINS ? new Cache(name, tenant) : listing;
+                listing = listed;
+                listed.apply(batch.events(), batch.revision());
+                if (batch.kind() == WatchBatch.Kind.LIST_ENDS) {
+                    inbox.put(() -> {
+                        cache = listed;
+                        wake();
+                    });
+                }
+            }
+        }
+    }
+
+    private static Optional<WatchBatch> next(ResumingWatch watch) {
+        try {
+            return watch.next();
+        } catch (SurestateException failed) {
+            if (failed.code() == ErrorCode.ERROR_CODE_COMPACTED
+                    || failed.code() == ErrorCode.ERROR_CODE_HISTORY_CHANGED) {
+                LOG.info("listing the cluster again: {}", failed.getMessage());
+                watch.listAgain();
+            } else if (!failed.detail().getRetryable()) {
+                throw failed;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private void decide(long now, long clusterMillis) {
+        Map<String, List<Allocation>> leaving = cache.leaving();
+        List<PendingJob> pending = new ArrayList<>();
+        for (PendingJob job : cache.waiting()) {
+            if (!isReady(job, now, clusterMillis)) {
+                continue;
+            }
+            List<Allocation> allocations = leaving.get(job.uid());
+            if (allocations != null) {
+                round(List.of(job), clusterMillis, allocations);
+            } else if (!job.moving()) {
+                pending.add(job);
+            }
+        }
+        if (!pending.isEmpty()) {
+            round(pending, clusterMillis, List.of());
+        }
+    }
+
+    private boolean isReady(PendingJob job, long now, long clusterMillis) {
+        if (now > job.retryAt + EXCLUDED_MILLIS) {
+            job.excluded.clear();
+        }
+        long wait = Math.max(job.retryAt - now, job.message().getStatus().getNotBeforeMillis() - clusterMillis);
+        if (wait > 0) {
+            roundAt = Math.min(roundAt, now + Math.max(wait, BACKOFF_MILLIS_MIN));
+        }
+        return wait <= 0 && !cache.assumed().containsKey(job.uid()) && cache.revision() >= job.retryRevision;
+    }
+
+    private void round(List<PendingJob> jobs, long clusterMillis, List<Allocation> leaving) {
+        List<Round.Decision> decisions;
+        try {
+            decisions = new Round(cache, jobs, clusterMillis, this::placeGang, leaving).run(function);
+        } catch (RuntimeException failed) {
+            LOG.error("the function has failed; its placements of this round are dropped", failed);
+            pausedUntil = millis() + ROUND_MILLIS;
+            String reason = "its scheduler has failed with " + failed.getClass().getSimpleName();
+            jobs.forEach(job -> job.reason = reason);
+            return;
+        }
+        long revision = cache.revision();
+        for (List<Round.Decision> plan : Plans.split(decisions)) {
+            start(() -> {
+                for (Plans.Refusal refusal : plans.commit(plan, revision)) {
+                    inbox.put(() -> backOff(refusal));
+                }
+            });
+        }
+    }
+
+    private PlaceGangResponse placeGang(PlaceGangRequest request) {
+        return client.call(SchedulersGrpc.getPlaceGangMethod(), request, PLACER_MAX);
+    }
+
+    private void backOff(Plans.Refusal refusal) {
+        PendingJob job = refusal.job();
+        if (!cache.waits(job)) {
+            return;
+        }
+        LOG.info("job {} is not placed: {}", job.name(), refusal.reason());
+        cache.unassume(job.uid());
+        job.reason = refusal.reason();
+        job.excluded.addAll(refusal.unusable());
+        job.backoffMillis = Math.min(BACKOFF_MILLIS_MAX, Math.max(BACKOFF_MILLIS_MIN, 2 * job.backoffMillis));
+        job.retryAt = millis() + (refusal.permanent() ? PERMANENT_MILLIS : job.backoffMillis);
+        job.retryRevision = refusal.sinceRevision();
+        wake();
+    }
+
+    /** Each reason is a log entry, so only changes are sent, and at a limited rate. */
+    private void reportReasons(long now) {
+        reportsAt = Math.max(reportsAt, now - ROUND_MILLIS);
+        for (PendingJob job : cache.waiting()) {
+            if (reportsAt >= now) {
+                return;
+            }
+            if (job.moving() || cache.assumed().containsKey(job.uid()) || now < job.reportAt) {
+                continue;
+            }
+            String reason = job.reason
+                    .substring(0, Math.min(job.reason.length(), REASON_CHARS_MAX))
+                    .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
+            if (!reason.equals(job.message().getStatus().getSchedulerReason())) {
+                job.reportAt = now + REASON_INTERVAL.toMillis();
+                reportsAt += REASON_COST_MILLIS;
+                SetPendingReasonRequest.Builder request =
+                        SetPendingReasonRequest.newBuilder().setJob(job.uid()).setReason(reason);
+                request.getHeaderBuilder().setTenant(job.tenant());
+                start(() -> report(request.build()));
+            }
+        }
+    }
+
+    private void report(SetPendingReasonRequest request) {
+        try {
+            var unused = client.call(JobsGrpc.getSetPendingReasonMethod(), request, REASON_INTERVAL);
+        } catch (SurestateException failed) {
+            // The job is no longer pending, or the reason is sent again.
+            LOG.debug("a pending reason was not set: {}", failed.getMessage());
+        }
+    }
+}

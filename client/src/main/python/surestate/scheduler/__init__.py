@@ -1,0 +1,17 @@
+"""Write a scheduler as one function. Needs the extra surestate[scheduler].
+
+def schedule(round: Round) -> None:
+    for job in round.jobs:
+        round.place_builtin(job)
+
+run("mine", schedule)
+"""
+
+from ._connection import Connection
+from ._jobs import PendingJob, Task
+from ._nodes import Node
+from ._proto import message
+from ._round import Round
+from ._scheduler import Scheduler, run
+
+__all__ = ["Connection", "Node", "PendingJob", "Round", "Scheduler", "Task", "message", "run"]

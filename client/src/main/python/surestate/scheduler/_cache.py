@@ -1,0 +1,124 @@
+"""The cluster's state as a watch has told it, with the placements that are sent and not yet seen."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from . import _filters
+from ._jobs import RUNNING, PendingJob, is_schedulable, version
+from ._nodes import Hardware, Node
+from ._proto import Message, enum
+
+_BOUND = enum("ALLOCATION_STATE_BOUND")
+
+
+class Cache:
+    """Not thread-safe. With a tenant, only its jobs are the scheduler's."""
+
+    def __init__(self, scheduler: str, tenant: str = "") -> None:
+        self.scheduler = scheduler
+        self.revision = 0
+        self.jobs: dict[str, Message] = {}
+        # The scheduler's jobs that are schedulable or must move.
+        self.waiting: dict[str, PendingJob] = {}
+        self.assumed: dict[str, Message] = {}
+        self._tenant = tenant
+        self._hardware: dict[str, Hardware] = {}
+        self._allocations: dict[str, dict[str, Message]] = {}
+        self._draining: set[str] = set()
+        self._nodes: dict[str, Node] = {}
+        self._stale: set[str] = set()
+
+    def apply(self, events: Iterable[Message], revision: int) -> bool:
+        """Takes whole revisions. Returns whether a round could now end differently."""
+        self.revision = revision
+        changed = False
+        for event in events:
+            kind = event.WhichOneof("change")
+            if kind == "job":
+                self._put_job(event.job)
+            elif kind == "job_removed":
+                self.jobs.pop(event.job_removed, None)
+                self._forget(event.job_removed)
+            elif kind == "node":
+                self._hardware[event.node.name] = Hardware(event.node)
+                self._stale.add(event.node.name)
+            elif kind == "node_removed":
+                self._hardware.pop(event.node_removed, None)
+                self._allocations.pop(event.node_removed, None)
+                self._stale.add(event.node_removed)
+            elif kind == "allocation":
+                self._allocations.setdefault(event.allocation.node, {})[event.allocation.id] = event.allocation
+                self._stale.add(event.allocation.node)
+            elif kind == "allocation_released":
+                self._allocations.get(event.allocation_released.node, {}).pop(event.allocation_released.id, None)
+                self._stale.add(event.allocation_released.node)
+            else:
+                continue
+            changed = True
+        return changed
+
+    def nodes(self) -> dict[str, Node]:
+        """The schedulable nodes in the order of their names. Only those that have changed are counted again."""
+        added = False
+        for name in self._stale:
+            node = self._hardware.get(name)
+            if node is not None and node.message.status.cordon.drain:
+                self._draining.add(name)
+            else:
+                self._draining.discard(name)
+            if node is not None and _filters.is_schedulable(node.message):
+                added = added or name not in self._nodes
+                self._nodes[name] = Node(node, self._allocations.get(name, {}).values())
+            else:
+                self._nodes.pop(name, None)
+        for gang in self.assumed.values() if self._stale else ():
+            for placement in gang.placements:
+                if placement.node in self._stale and placement.node in self._nodes:
+                    self._nodes[placement.node]._add([placement.claim], -1)
+        self._stale.clear()
+        if added:
+            self._nodes = dict(sorted(self._nodes.items()))
+        return self._nodes
+
+    def touch(self, node: str) -> None:
+        self._stale.add(node)
+
+    def assume(self, gang: Message) -> None:
+        """Its resources count as taken until its job changes, which a commit does in the same revision."""
+        self.assumed[gang.job_uid] = gang
+        self._stale.update(placement.node for placement in gang.placements)
+
+    def unassume(self, uid: str) -> None:
+        if uid in self.assumed:
+            self._stale.update(placement.node for placement in self.assumed.pop(uid).placements)
+
+    def leaving(self) -> dict[str, list[Message]]:
+        """The allocations on draining nodes of each running job of the scheduler, which waits from now on."""
+        self.nodes()
+        leaving: dict[str, list[Message]] = {}
+        for name in sorted(self._draining):
+            for allocation in self._allocations.get(name, {}).values():
+                job = self.jobs.get(allocation.task.job_uid)
+                if allocation.state == _BOUND and job is not None and job.status.phase == RUNNING and self._is_own(job):
+                    leaving.setdefault(job.uid, []).append(allocation)
+                    if job.uid not in self.waiting:
+                        self.waiting[job.uid] = PendingJob(job)
+        return leaving
+
+    def _is_own(self, job: Message) -> bool:
+        return job.spec.scheduler == self.scheduler and self._tenant in ("", job.tenant)
+
+    def _put_job(self, job: Message) -> None:
+        self.jobs[job.uid] = job
+        known = self.waiting.get(job.uid)
+        if known and version(known.message) == version(job) and (known.moving or is_schedulable(job)):
+            known.message = job
+            return
+        self._forget(job.uid)
+        if self._is_own(job) and is_schedulable(job):
+            self.waiting[job.uid] = PendingJob(job)
+
+    def _forget(self, uid: str) -> None:
+        self.waiting.pop(uid, None)
+        self.unassume(uid)

@@ -1,0 +1,128 @@
+"""The jobs that wait for a scheduler, and their tasks."""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from ._proto import Message, enum, message
+
+WHOLE = 1000
+PENDING = enum("JOB_PHASE_PENDING")
+RUNNING = enum("JOB_PHASE_RUNNING")
+
+# Fields of Resources and of DeviceRequest that only the built-in placer assigns.
+_BUILTIN_RESOURCES = (
+    "network_bits_per_second",
+    "countables",
+    "storage_bytes",
+    "numa_aligned",
+    "device_link_bits_per_second",
+    "pooled_memory_bytes",
+    "pooled_storage_bytes",
+    "expansion_memory_bytes",
+)
+_BUILTIN_DEVICES = ("units", "device_class")
+
+
+class Task:
+    """One task of a job.
+
+    group: its TaskGroup message. index: its place in that group.
+    cpu_milli, memory_bytes: what it requests. device_milli: all its devices, in thousandths.
+    """
+
+    def __init__(self, job: PendingJob, group: Message, index: int, shape: bytes) -> None:
+        self.job = job
+        self.group = group
+        self.index = index
+        self.cpu_milli: int = group.resources.cpu_millicores
+        self.memory_bytes: int = group.resources.memory_bytes
+        self.device_milli: int = sum(one.count * (one.share_milli or WHOLE) for one in group.resources.devices)
+        # Equal for tasks that fit the same nodes.
+        self._shape = shape
+
+
+class PendingJob:
+    """A job that waits for a placement. message is its Job message."""
+
+    def __init__(self, job: Message) -> None:
+        self.message = job
+        self.uid: str = job.uid
+        self.name: str = job.name
+        self.tenant: str = job.tenant
+        self.priority: int = job.spec.priority
+        # What the library remembers, until the job has another version.
+        self._reason: str = job.status.scheduler_reason
+        self._report_at = 0.0
+        self._backoff = 0.0
+        self._retry_at = 0.0
+        self._retry_revision = 0
+        self._excluded: frozenset[str] = frozenset()
+
+    @property
+    def moving(self) -> bool:
+        """Whether it runs, and must leave a draining node."""
+        return bool(self.message.status.phase == RUNNING)
+
+    @cached_property
+    def tasks(self) -> list[Task]:
+        """The tasks that it wants, group after group."""
+        return [
+            Task(self, group, index, shape)
+            for group, shape in zip(self.message.spec.groups, self._shapes)
+            for index in range(group.target_count or group.count)
+        ]
+
+    @cached_property
+    def needs_builtin(self) -> bool:
+        """Whether it has topology rules, spares, or requests beyond cores, memory and devices."""
+        spec = self.message.spec
+        return bool(spec.topology.ByteSize()) or any(
+            group.topology.ByteSize() or group.spares or is_builtin_only(group) for group in spec.groups
+        )
+
+    @cached_property
+    def _shapes(self) -> list[bytes]:
+        return [_shape(group) for group in self.message.spec.groups]
+
+
+def is_builtin_only(group: Message) -> bool:
+    return bool(
+        group.exclusive
+        or any(getattr(group.resources, name) for name in _BUILTIN_RESOURCES)
+        or any(getattr(request, name) for request in group.resources.devices for name in _BUILTIN_DEVICES)
+    )
+
+
+def is_schedulable(job: Message) -> bool:
+    """As JobGates in Java. A job of an external scheduler names no regions."""
+    status, waiting = job.status, job.status.waiting_for
+    return status.phase == PENDING and not (
+        status.HasField("array")
+        or job.spec.held
+        or status.deferred
+        or status.throttled
+        or waiting.after
+        or waiting.after_ok
+        or waiting.after_any
+        or waiting.after_not_ok
+    )
+
+
+def version(job: Message) -> tuple[int, int, int]:
+    return job.generation, job.status.attempt, job.status.phase
+
+
+def _shape(group: Message) -> bytes:
+    shape = message(
+        "TaskGroup",
+        resources=group.resources,
+        node_selector=group.node_selector,
+        pools=group.pools,
+        job_class=group.job_class,
+        trusted=group.trusted,
+        exclusive=group.exclusive,
+        all_devices=group.all_devices,
+        image=group.image[:1],
+    )
+    return bytes(shape.SerializeToString())

@@ -1,0 +1,70 @@
+"""Makes the API's message classes from the descriptors in the wheel, which suits every version of protobuf."""
+
+from __future__ import annotations
+
+import pkgutil
+from functools import cache
+from importlib import import_module
+from typing import Any
+
+# A protobuf message. Its class exists only at run time.
+Message = Any
+
+_PACKAGE = "surestate.api.v1."
+
+try:
+    grpc: Any = import_module("grpc")
+    _descriptors: Any = import_module("google.protobuf.descriptor_pb2")
+    _factory: Any = import_module("google.protobuf.message_factory")
+    # A pool of its own, so that a program may also have generated stubs.
+    _pool: Any = import_module("google.protobuf.descriptor_pool").DescriptorPool()
+except ImportError as missing:
+    raise ImportError(
+        f"surestate.scheduler needs grpcio and protobuf: {missing} (expected: pip install 'surestate[scheduler]')"
+    ) from missing
+
+try:
+    _files = pkgutil.get_data(__name__, "api.binpb")
+except OSError as missing:
+    raise ImportError("surestate.scheduler: api.binpb is absent (expected: the package from its wheel)") from missing
+
+_pool.AddSerializedFile(_descriptors.DESCRIPTOR.serialized_pb)
+for _file in _descriptors.FileDescriptorSet.FromString(_files).file:
+    _pool.AddSerializedFile(_file.SerializeToString())
+
+_make = getattr(_factory, "GetMessageClass", None) or _factory.MessageFactory(_pool).GetPrototype
+
+
+@cache
+def message_class(name: str) -> Any:
+    return _make(_pool.FindMessageTypeByName(name if "." in name else _PACKAGE + name))
+
+
+def message(name: str, /, **fields: object) -> Message:
+    """A message of the API, such as message("GetJobRequest", job="train"). Nested messages may be dictionaries."""
+    return message_class(name)(**fields)
+
+
+def enum(name: str) -> int:
+    """The number of an enum value, such as JOB_PHASE_PENDING."""
+    return _ENUMS[name]
+
+
+def error_code(number: int) -> str:
+    value = _pool.FindEnumTypeByName(_PACKAGE + "ErrorCode").values_by_number.get(number)
+    return str(value.name).removeprefix("ERROR_CODE_") if value else "INTERNAL"
+
+
+@cache
+def rpc(method: str) -> tuple[str, Any]:
+    """The path and the response class of a method such as Jobs/GetJob."""
+    service, _, name = method.partition("/")
+    found = _pool.FindServiceByName(_PACKAGE + service).methods_by_name[name]
+    return f"/{_PACKAGE}{method}", message_class(found.output_type.full_name)
+
+
+_ENUMS: dict[str, int] = {
+    value.name: value.number
+    for name in ("AllocationState", "AttestationState", "ConflictKind", "DeviceKind", "JobPhase", "NodeState")
+    for value in _pool.FindEnumTypeByName(_PACKAGE + name).values
+}

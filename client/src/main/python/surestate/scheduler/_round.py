@@ -1,0 +1,179 @@
+"""One call of the author's function."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+
+from .._errors import SurestateError
+from ._cache import Cache
+from ._jobs import RUNNING, PendingJob, Task, is_builtin_only
+from ._nodes import Node
+from ._proto import Message, enum, message
+
+_BOUND = enum("ALLOCATION_STATE_BOUND")
+_ASSUMED_MAX = 10_000
+
+# Answers a PlaceGangRequest.
+Placer = Callable[[Message], Message]
+
+
+class Round:
+    """What a scheduler sees, and where it places tasks. Nothing is sent before the function returns.
+
+    jobs: those that can be placed now, by priority and then by age.
+    nodes: those that take tasks, by name.
+    now_millis: cluster time.
+    """
+
+    def __init__(self, cache: Cache, jobs: Sequence[PendingJob], now_millis: int, placer: Placer) -> None:
+        self._nodes = cache.nodes()
+        self.jobs = list(jobs)
+        self.nodes = list(self._nodes.values())
+        self.now_millis = now_millis
+        self._cache = cache
+        self._placer = placer
+        self._offered = set(jobs)
+        self._placed: dict[PendingJob, dict[tuple[str, int], Message]] = {}
+        self._reasons: dict[PendingJob, str] = {}
+        # The placer's reasons by request, until resources are given back; and its failure.
+        self._misfits: dict[object, str] = {}
+        self._failure = ""
+
+    @property
+    def running(self) -> list[Message]:
+        """The Job messages of the running jobs of all schedulers."""
+        return [
+            job for job in self._cache.jobs.values() if job.status.phase == RUNNING and not job.status.HasField("array")
+        ]
+
+    def place(self, task: Task, node: Node, devices: Collection[int] | None = None) -> None:
+        """Gives the task cores, memory and devices of a node that it fits, and deducts them.
+
+        devices: the ordinals to choose from; by default all, the fullest first.
+        """
+        self._require_offered(task.job)
+        which = f"task {task.group.name}/{task.index} of job {task.job.name}"
+        if (task.group.name, task.index) in self._placed.get(task.job, ()):
+            raise ValueError(f"{which}: placed twice (expected: once)")
+        claim = node._claim(task, devices) if self._nodes.get(node.name) is node else None
+        if claim is None:
+            raise ValueError(f"{which}: does not fit {node.name} (expected: a node of this round for which fits holds)")
+        placement = message("Placement", group=task.group.name, index=task.index, node=node.name, claim=claim)
+        placement.node_epoch = node.message.status.epoch
+        self._take(task.job, placement)
+
+    def place_builtin(self, job: PendingJob, nodes: Iterable[Node] | None = None) -> bool:
+        """Has the built-in placer place the whole job, on any nodes or on these, or leaves it pending with a reason."""
+        self.leave_pending(job, "")
+        names = None if nodes is None else tuple(node.name for node in nodes)
+        request = (_requirements(job), names)
+        reason = self._failure or self._misfits.get(request) or self._ask_placer(job, names)
+        if reason:
+            self._reasons[job] = self._misfits[request] = reason
+        return not reason
+
+    def leave_pending(self, job: PendingJob, reason: str) -> None:
+        """Gives back what the job's tasks have got in this round, and tells its owner why it waits."""
+        self._require_offered(job)
+        for placement in self._placed.pop(job, {}).values():
+            self._add(placement.node, placement.claim, 1)
+            self._misfits.clear()
+        self._reasons[job] = reason
+
+    def _require_offered(self, job: PendingJob) -> None:
+        if job not in self._offered:
+            raise ValueError(f"job: {job.name} (expected: one of this round)")
+
+    def _take(self, job: PendingJob, placement: Message) -> None:
+        self._placed.setdefault(job, {})[placement.group, placement.index] = placement
+        self._add(placement.node, placement.claim, -1)
+
+    def _add(self, node: str, claim: Message, sign: int) -> None:
+        if node in self._nodes:
+            self._nodes[node]._add([claim], sign)
+            self._cache.touch(node)
+
+    def _ask_placer(self, job: PendingJob, nodes: tuple[str, ...] | None) -> str:
+        """Returns why it does not fit."""
+        if nodes == ():
+            return "its scheduler offers it no node"
+        assumed = [*self._cache.assumed.values(), *map(self._gang, self._placed)]
+        if sum(len(gang.placements) for gang in assumed) > _ASSUMED_MAX:
+            self._failure = "its scheduler first commits the jobs before it"
+            return self._failure
+        try:
+            response = self._placer(
+                message("PlaceGangRequest", tenant=job.tenant, job_uid=job.uid, assumed=assumed, nodes=nodes)
+            )
+        except SurestateError as error:
+            why = "it needs servers of version 0.5.0" if error.code == "UNSUPPORTED" else error
+            self._failure = f"the built-in placer did not answer: {why}"
+            return self._failure
+        if not response.HasField("gang"):
+            return str(response.reason) or "it does not fit"
+        for placement in response.gang.placements:
+            self._take(job, placement)
+        return ""
+
+    def _gang(self, job: PendingJob) -> Message:
+        gang = message("GangPlacement", job_uid=job.uid, placements=self._placed[job].values())
+        gang.generation, gang.attempt = job.message.generation, job.message.status.attempt
+        return gang
+
+    def _is_complete(self, job: PendingJob) -> bool:
+        """An elastic group may lack its last tasks."""
+        placed = self._placed.get(job)
+        if not placed:
+            return False
+        for group in job.message.spec.groups:
+            tasks = [index for index in range(group.count) if (group.name, index) in placed]
+            if len(tasks) < (group.min_count or group.count) or tasks[-1] >= len(tasks):
+                return False
+        return True
+
+    def _reason(self, job: PendingJob) -> str:
+        if job in self._placed:
+            return "its scheduler has placed only some of its tasks"
+        reason = self._reasons.get(job, "")
+        if reason and reason not in self._misfits.values() and any(map(is_builtin_only, job.message.spec.groups)):
+            return reason + "; it has requests that only the built-in placer assigns"
+        return reason
+
+
+Function = Callable[[Round], object]
+
+
+def run_round(
+    cache: Cache,
+    function: Function,
+    jobs: list[PendingJob],
+    now_millis: int,
+    placer: Placer,
+    leaving: Sequence[Message] = (),
+) -> list[tuple[PendingJob, Message]]:
+    """Returns the gangs that are complete, and assumes them. With leaving allocations, the one job moves."""
+    current = Round(cache, sorted(jobs, key=lambda job: (-job.priority, job.uid)), now_millis, placer)
+    for node in current.nodes if leaving else ():
+        for allocation in node.allocations:
+            if allocation.task.job_uid == jobs[0].uid and allocation.state == _BOUND:
+                current._add(node.name, allocation.claim, 1)
+    function(current)
+    gangs = [(job, current._gang(job)) for job in current._placed if current._is_complete(job)]
+    for _, gang in gangs:
+        for allocation in leaving:
+            gang.move = f"node {leaving[0].node} is draining"
+            gang.evictions.add(allocation={"node": allocation.node, "id": allocation.id, "epoch": allocation.epoch})
+        cache.assume(gang)
+    for job in jobs:
+        # A conflict stays the reason while it keeps the job off some nodes.
+        if job.uid not in cache.assumed and not job._excluded:
+            job._reason = current._reason(job)
+    return gangs
+
+
+def _requirements(job: PendingJob) -> object:
+    """Equal for jobs that the built-in placer treats alike."""
+    spec = job.message.spec
+    sizes = [(g.count, g.min_count, g.target_count, g.spares, g.topology.SerializeToString()) for g in spec.groups]
+    kind = (spec.type, spec.classification.type, spec.topology.SerializeToString())
+    return (job.tenant, spec.time_limit_millis, *kind, *sizes, *job._shapes)

@@ -1,0 +1,271 @@
+"""The loop that runs a scheduler's function on a cluster."""
+
+from __future__ import annotations
+
+import logging
+import os
+import queue
+import re
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from functools import partial
+
+from .._errors import SurestateError
+from ._cache import Cache
+from ._connection import Connection
+from ._jobs import PendingJob
+from ._lease import Lease
+from ._proto import Message, enum, message
+from ._round import Function, run_round
+from ._simulation import simulate
+
+_log = logging.getLogger("surestate.scheduler")
+
+_ROUND_SECONDS = 1.0
+_BACKOFF_SECONDS_MIN = 0.1
+_BACKOFF_SECONDS_MAX = 10.0
+_PERMANENT_SECONDS = 300.0
+_EXCLUDED_SECONDS = 10.0
+_PLACER_SECONDS = 10.0
+_REASON_SECONDS = 5.0
+_REASONS_PER_SECOND = 100
+_REASON_CHARS_MAX = 500
+_PLAN_BYTES = 16 << 10
+_CALLS_MAX = 16
+_INBOX_MAX = 1024
+_TAKEN = enum("CONFLICT_KIND_TAKEN")
+_RESERVATION = enum("CONFLICT_KIND_RESERVATION")
+
+Gangs = list[tuple[PendingJob, Message]]
+
+
+def run(name: str, function: Function) -> None:
+    """Schedules the jobs that ask for this name: on the trace if ssctl simulate has started the program, and else on
+    the cluster that the variables of Connection name, until the program is interrupted."""
+    logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(message)s")
+    simulator = os.environ.get("SURESTATE_SIMULATOR")
+    if simulator:
+        simulate(simulator, _valid(name), function)
+        return
+    with Connection() as connection, suppress(KeyboardInterrupt):
+        Scheduler(name, function, connection).run()
+
+
+def _valid(name: str) -> str:
+    if name == "default" or len(name) > 253 or not re.fullmatch("[a-z0-9]([a-z0-9.-]*[a-z0-9])?", name):
+        raise ValueError(f"name: {name} (expected: lower-case letters, digits, '-' and '.', and not default)")
+    return name
+
+
+class Scheduler:
+    """One copy of a scheduler. The thread in run owns the state; the others hand it their results. Single use."""
+
+    def __init__(self, name: str, function: Function, connection: Connection) -> None:
+        self._name = _valid(name)
+        self._function = function
+        self._connection = connection
+        self._stopped = threading.Event()
+        self._inbox: queue.Queue[Callable[[], object]] = queue.Queue(_INBOX_MAX)
+        self._calls = ThreadPoolExecutor(_CALLS_MAX, "surestate-call")
+        self._lease = Lease(name, connection)
+        self._cache = Cache(name)
+        self._round_at = 0.0
+        self._paused_until = 0.0
+        self._reports_at = 0.0
+
+    def run(self) -> None:
+        """Returns after stop. Raises SurestateError if the cluster refuses this caller; an outage does not end it."""
+        self._start(partial(self._lease.keep, self._stopped, partial(self._post, self._wake)))
+        self._start(self._watch)
+        try:
+            while not self._stopped.is_set():
+                with suppress(queue.Empty):
+                    self._inbox.get(timeout=max(0, max(self._round_at, self._paused_until) - time.monotonic()))()
+                for _ in range(self._inbox.qsize()):
+                    self._inbox.get()()
+                now = time.monotonic()
+                if now >= max(self._round_at, self._paused_until):
+                    self._round_at = now + _ROUND_SECONDS
+                    if self._cache.revision and self._lease.is_active():
+                        self._decide(now)
+                        self._report_reasons(now)
+        finally:
+            self._stopped.set()
+            self._calls.shutdown(wait=False, cancel_futures=True)
+
+    def stop(self) -> None:
+        """From any thread."""
+        self._stopped.set()
+
+    def _start(self, work: Callable[[], None]) -> None:
+        def fail(error: Exception) -> None:
+            raise error
+
+        def guarded() -> None:
+            try:
+                work()
+            except Exception as error:
+                self._post(partial(fail, error))
+
+        threading.Thread(target=guarded, name="surestate-scheduler", daemon=True).start()
+
+    def _post(self, work: Callable[[], object]) -> None:
+        while not self._stopped.is_set():
+            with suppress(queue.Full):
+                self._inbox.put(work, timeout=1)
+                return
+
+    def _wake(self) -> None:
+        self._round_at = 0
+
+    def _watch(self) -> None:
+        # The lease learns whose jobs these credentials may place.
+        self._lease.identified.wait()
+        token = ""
+        while not self._stopped.is_set():
+            request = message("WatchRequest", filter={"jobs": True, "nodes": True, "allocations": True})
+            request.resume_token, request.initial_list = token, not token
+            events: list[Message] = []
+            try:
+                for response in self._connection.watch(request):
+                    if self._stopped.is_set():
+                        return
+                    events.extend(response.events)
+                    if response.last_in_revision:
+                        self._post(partial(self._apply, events, response.revision, response.initial))
+                        events, token = [], response.resume_token or token
+            except SurestateError as error:
+                if error.code in ("COMPACTED", "HISTORY_CHANGED"):
+                    _log.info("listing the cluster again: %s", error)
+                    token = ""
+                elif not error.retryable:
+                    raise
+                self._stopped.wait(0.2)
+
+    def _apply(self, events: list[Message], revision: int, listed: bool) -> None:
+        if listed:
+            self._cache = Cache(self._name, self._lease.tenant)
+        if self._cache.apply(events, revision):
+            self._wake()
+
+    def _decide(self, now: float) -> None:
+        cache = self._cache
+        try:
+            millis = self._connection.cluster_millis(_ROUND_SECONDS)
+        except SurestateError:
+            # The lease reports an outage.
+            return
+        leaving = cache.leaving()
+        ready = [job for job in cache.waiting.values() if self._is_ready(job, now, millis)]
+        for job in ready:
+            if job.uid in leaving:
+                self._round([job], millis, leaving[job.uid])
+        pending = [job for job in ready if not job.moving]
+        if pending:
+            self._round(pending, millis, [])
+
+    def _is_ready(self, job: PendingJob, now: float, millis: int) -> bool:
+        if job._excluded and now > job._retry_at + _EXCLUDED_SECONDS:
+            job._excluded = frozenset()
+        wait = max(job._retry_at - now, (job.message.status.not_before_millis - millis) / 1000)
+        if wait > 0:
+            self._round_at = min(self._round_at, now + max(wait, _BACKOFF_SECONDS_MIN))
+        return wait <= 0 and job.uid not in self._cache.assumed and self._cache.revision >= job._retry_revision
+
+    def _round(self, jobs: list[PendingJob], millis: int, leaving: list[Message]) -> None:
+        placer = partial(self._connection.call, "Schedulers/PlaceGang", timeout=_PLACER_SECONDS)
+        try:
+            gangs = run_round(self._cache, self._function, jobs, millis, placer, leaving)
+        except Exception as error:
+            _log.exception("the function has failed; its placements of this round are dropped")
+            self._paused_until = time.monotonic() + _ROUND_SECONDS
+            for job in jobs:
+                job._reason = f"its scheduler has failed with {type(error).__name__}"
+            return
+        for plan in _plans(gangs):
+            self._calls.submit(self._commit, plan, self._cache.revision)
+
+    def _commit(self, gangs: Gangs, revision: int) -> None:
+        """On a thread of the pool."""
+        request = message("CommitPlanRequest", header={"tenant": gangs[0][0].tenant})
+        plan = {"scheduler": self._name, "seen_revision": revision, "mode": "PLAN_MODE_PER_GROUP"}
+        request.plan.CopyFrom(message("Plan", gangs=[gang for _, gang in gangs], **plan))
+        committed: set[int] = set()
+        conflicts: list[Message] = []
+        failure = "its placement was refused"
+        try:
+            response = self._connection.call("Ledger/CommitPlan", request)
+            committed, conflicts = {gang.gang for gang in response.gangs}, list(response.conflicts)
+        except Exception as error:
+            _log.warning("a plan has failed: %s", error)
+            failure = f"its placement has failed: {error}"
+        reservations = self._reservations() if any(one.kind == _RESERVATION for one in conflicts) else []
+        for position, (job, _) in enumerate(gangs):
+            if position not in committed:
+                own = [one for one in conflicts if one.gang == position and one.kind]
+                reason = own[0].message if own else failure
+                self._post(partial(self._back_off, job, own, reason, _unusable(own, reservations)))
+
+    def _reservations(self) -> list[set[str]]:
+        with suppress(SurestateError):
+            response = self._connection.call("Scheduling/ListReservations", message("ListReservationsRequest"))
+            return [set(reservation.nodes) for reservation in response.reservations]
+        return []
+
+    def _back_off(self, job: PendingJob, conflicts: list[Message], reason: str, unusable: set[str]) -> None:
+        if self._cache.waiting.get(job.uid) is not job:
+            return
+        _log.info("job %s is not placed: %s", job.name, reason)
+        self._cache.unassume(job.uid)
+        job._reason = reason
+        job._excluded |= unusable
+        job._backoff = min(_BACKOFF_SECONDS_MAX, max(_BACKOFF_SECONDS_MIN, 2 * job._backoff))
+        permanent = any(conflict.permanent for conflict in conflicts)
+        job._retry_at = time.monotonic() + (_PERMANENT_SECONDS if permanent else job._backoff)
+        job._retry_revision = max((conflict.since_revision for conflict in conflicts), default=0)
+        self._wake()
+
+    def _report_reasons(self, now: float) -> None:
+        """Each reason is a log entry, so only changes are sent, and at a limited rate."""
+        self._reports_at = max(self._reports_at, now - 1)
+        for job in self._cache.waiting.values():
+            if self._reports_at >= now:
+                return
+            if job.moving or job.uid in self._cache.assumed or now < job._report_at:
+                continue
+            reason = re.sub("[\x00-\x1f\x7f-\x9f\ud800-\udfff]", " ", job._reason[:_REASON_CHARS_MAX])
+            if reason != job.message.status.scheduler_reason:
+                job._report_at = now + _REASON_SECONDS
+                self._reports_at += 1 / _REASONS_PER_SECOND
+                request = message("SetPendingReasonRequest", header={"tenant": job.tenant}, job=job.uid, reason=reason)
+                # If it fails, the job is no longer pending, or the reason is sent again.
+                self._calls.submit(self._connection.call, "Jobs/SetPendingReason", request, _REASON_SECONDS)
+
+
+def _plans(gangs: Gangs) -> Iterator[Gangs]:
+    """A plan has the gangs of one tenant, and is small enough for the stream unless one gang alone is not."""
+    for tenant in dict.fromkeys(job.tenant for job, _ in gangs):
+        plan: Gangs = []
+        size = 0
+        for job, gang in gangs:
+            if job.tenant == tenant:
+                if plan and size + gang.ByteSize() > _PLAN_BYTES:
+                    yield plan
+                    plan, size = [], 0
+                plan.append((job, gang))
+                size += gang.ByteSize()
+        yield plan
+
+
+def _unusable(conflicts: list[Message], reservations: list[set[str]]) -> set[str]:
+    """The nodes that look free but are not, because of a reservation, a power budget or a fabric pool."""
+    nodes: set[str] = set()
+    for conflict in conflicts:
+        if conflict.node and (conflict.kind == _RESERVATION or (conflict.kind == _TAKEN and not conflict.holder)):
+            # Whichever of the node's reservations it was, it has the nodes that they all have.
+            around = [one for one in reservations if conflict.kind == _RESERVATION and conflict.node in one]
+            nodes |= set.intersection(*around) if around else {conflict.node}
+    return nodes

@@ -1,0 +1,39 @@
+"""Runs a scheduler's function for ssctl simulate; see simulation.proto."""
+
+from __future__ import annotations
+
+import socket
+import struct
+
+from ._cache import Cache
+from ._proto import Message, message, message_class
+from ._round import Function, run_round
+
+
+def simulate(path: str, name: str, function: Function) -> None:
+    """Returns when the run is over. An exception of the function ends it."""
+    with socket.socket(socket.AF_UNIX) as simulator:
+        simulator.connect(path)
+        received = simulator.makefile("rb")
+
+        def exchange(**fields: object) -> Message | None:
+            sent = message("SchedulerMessage", **fields).SerializeToString()
+            simulator.sendall(struct.pack(">I", len(sent)) + sent)
+            length = received.read(4)
+            if len(length) < 4:
+                return None
+            return message_class("SimulatorMessage").FromString(received.read(struct.unpack(">I", length)[0]))
+
+        def placer(request: Message) -> Message:
+            answer = exchange(place_gang=request)
+            if answer is None:
+                raise EOFError("the simulator has ended")
+            return answer.place_gang
+
+        cache = Cache(name)
+        current = exchange(name=name)
+        while current is not None:
+            cache.apply(current.round.events, current.round.revision)
+            jobs = list(cache.waiting.values())
+            gangs = run_round(cache, function, jobs, current.round.time_millis, placer) if jobs else []
+            current = exchange(plan=message("Plan", scheduler=name, gangs=[gang for _, gang in gangs]))

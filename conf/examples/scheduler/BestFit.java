@@ -1,0 +1,38 @@
+import io.surestate.client.scheduler.Node;
+import io.surestate.client.scheduler.PendingJob;
+import io.surestate.client.scheduler.Round;
+import io.surestate.client.scheduler.Scheduler;
+import io.surestate.client.scheduler.Task;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Best fit: each task goes to the node on which it leaves the least CPU and GPUs free. */
+public class BestFit {
+    /** What is free, as a share of a node with 128 cores and 8 GPUs. */
+    static double unused(Node node) {
+        return node.cpuMilli() / 128_000.0 + node.deviceMilli() / 8_000.0;
+    }
+
+    static void schedule(Round round) {
+        for (PendingJob job : round.jobs()) { // by priority, then by age
+            if (job.needsBuiltin()) { // topology rules, licenses and the like
+                round.placeBuiltin(job);
+                continue;
+            }
+            for (Task task : job.tasks()) {
+                Optional<Node> best = round.nodes().stream()
+                        .filter(node -> node.fits(task))
+                        .min(Comparator.comparingDouble(BestFit::unused));
+                if (best.isEmpty()) {
+                    round.leavePending(job, "no node has room");
+                    break;
+                }
+                round.place(task, best.get());
+            }
+        }
+    }
+
+    public static void main(String[] args) {
+        Scheduler.run("best-fit", BestFit::schedule);
+    }
+}

@@ -1,0 +1,24 @@
+"""Best fit: each task goes to the node on which it leaves the least CPU and GPUs free."""
+
+from surestate.scheduler import Node, Round, run
+
+
+def unused(node: Node) -> float:
+    """What is free, as a share of a node with 128 cores and 8 GPUs."""
+    return node.cpu_milli / 128_000 + node.device_milli / 8_000
+
+
+def schedule(round: Round) -> None:
+    for job in round.jobs:  # by priority, then by age
+        if job.needs_builtin:  # topology rules, licenses and the like
+            round.place_builtin(job)
+            continue
+        for task in job.tasks:
+            nodes = [node for node in round.nodes if node.fits(task)]
+            if not nodes:
+                round.leave_pending(job, "no node has room")
+                break
+            round.place(task, min(nodes, key=unused))
+
+
+run("best-fit", schedule)
