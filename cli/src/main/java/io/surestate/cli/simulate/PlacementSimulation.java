@@ -11,6 +11,7 @@ import io.surestate.sim.openb.OpenbPolicies;
 import io.surestate.sim.openb.OpenbReader;
 import io.surestate.sim.openb.PolicyResult;
 import io.surestate.sim.trace.TraceBounds;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,17 +25,19 @@ final class PlacementSimulation {
     private static final List<String> POLICY_DEFAULT = List.of("surestate");
 
     private final Map<String, PolicyFactory> policies;
+    private final List<String> schedulers;
     private final InflationExperiment experiment;
     private final List<Long> seeds;
 
-    private PlacementSimulation(Map<String, PolicyFactory> policies, InflationExperiment experiment, List<Long> seeds) {
+    private PlacementSimulation(Map<String, PolicyFactory> policies, List<String> schedulers, InflationExperiment experiment, List<Long> seeds) {
+        this.schedulers = schedulers;
         this.policies = policies;
         this.experiment = experiment;
         this.seeds = seeds;
     }
 
     /** Validates the options and reads both files. */
-    static PlacementSimulation of(TraceFile trace, List<String> policies, TraceFile cluster, PlacementOptions options) {
+    static PlacementSimulation of(TraceFile trace, List<String> policies, List<String> schedulers, TraceFile cluster, PlacementOptions options) {
         double inflate = options.inflate();
         List<Long> seeds = options.seeds();
         List<OpenbNode> nodes =
@@ -48,6 +51,7 @@ final class PlacementSimulation {
         InflationExperiment direct = new InflationExperiment(nodes, pods, inflate, Random::new, System::nanoTime);
         return new PlacementSimulation(
                 named(policies.isEmpty() ? POLICY_DEFAULT : policies, new OpenbPolicies(pods)),
+                schedulers,
                 options.ledger() ? direct.withLedger() : direct,
                 seeds);
     }
@@ -67,15 +71,16 @@ final class PlacementSimulation {
 
     /** Returns the total number of progress steps. */
     long steps() {
-        return (long) InflationExperiment.STEPS_PER_RUN * policies.size() * seeds.size();
+        return (long) InflationExperiment.STEPS_PER_RUN * (policies.size() + schedulers.size()) * seeds.size();
     }
 
     List<PolicyResult> run(ThreadFactory threads, Progress progress) {
         ExecutorService side = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors(), threads);
         try {
-            return policies.entrySet().stream()
-                    .map(policy -> experiment.run(policy.getKey(), policy.getValue(), seeds, side, progress))
-                    .toList();
+            List<PolicyResult> results = new ArrayList<>();
+            policies.forEach((name, policy) -> results.add(experiment.run(name, policy, seeds, side, progress)));
+            schedulers.forEach(command -> results.add(experiment.runScheduler(command, seeds, side, progress)));
+            return results;
         } finally {
             side.shutdownNow();
         }

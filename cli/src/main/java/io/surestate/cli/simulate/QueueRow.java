@@ -1,7 +1,5 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.scheduler.queue.Backfill;
-import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.sim.batch.QueueOutcome;
 import io.surestate.sim.batch.Replayed;
 import io.surestate.sim.nodes.GangOutcome;
@@ -10,6 +8,7 @@ import java.util.Optional;
 /**
  * The results of one queue policy.
  *
+ * @param backfill empty for a user's scheduler
  * @param outcome the mean over all replays
  * @param dropped jobs of the trace that were not replayed
  * @param gangs placement statistics, the mean over all replays; empty if GPUs are only counted
@@ -17,14 +16,14 @@ import java.util.Optional;
  */
 @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
 record QueueRow(
-        QueueOrder order,
-        Backfill backfill,
+        String policy,
+        String backfill,
         QueueOutcome outcome,
         long dropped,
         Optional<GangOutcome> gangs,
         Replayed first) {
     /** Returns a short display name. */
     String label() {
-        return order.label() + ", " + backfill.label();
+        return backfill.isEmpty() ? policy : policy + ", " + backfill;
     }
 }

@@ -13,11 +13,13 @@ import io.surestate.sim.batch.ReplaySetting;
 import io.surestate.sim.batch.Replayed;
 import io.surestate.sim.batch.Sequences;
 import io.surestate.sim.batch.Workload;
+import io.surestate.sim.nodes.ExternalDispatcher;
 import io.surestate.sim.nodes.GangOutcome;
 import io.surestate.sim.nodes.NodeMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Compares queue policies on the same jobs. Not thread-safe. */
@@ -27,6 +29,8 @@ final class QueueSimulation {
 
     private final List<QueueOrder> orders;
     private final List<Backfill> backfills;
+    private final List<String> schedulers;
+    private final boolean gpus;
     private final EventOrder events;
     private final Workload workload;
     /** Makes the logs to replay one by one, so that there is one at a time. */
@@ -39,6 +43,8 @@ final class QueueSimulation {
     private QueueSimulation(
             List<QueueOrder> orders,
             List<Backfill> backfills,
+            List<String> schedulers,
+            boolean gpus,
             EventOrder events,
             Workload workload,
             List<Supplier<JobLog>> logs,
@@ -46,6 +52,8 @@ final class QueueSimulation {
             Optional<GangSetup> gangSetup) {
         this.orders = orders;
         this.backfills = backfills;
+        this.schedulers = schedulers;
+        this.gpus = gpus;
         this.events = events;
         this.workload = workload;
         this.logs = logs;
@@ -55,7 +63,7 @@ final class QueueSimulation {
 
     /** Validates the options, then reads the trace. */
     static QueueSimulation of(
-            TraceFile trace, List<String> policies, QueueOptions options, Optional<GangSetup> gangSetup) {
+            TraceFile trace, List<String> policies, List<String> schedulers, QueueOptions options, Optional<GangSetup> gangSetup) {
         List<QueueOrder> orders = EnumOption.all(
                 "--policy", policies.isEmpty() ? ORDER_DEFAULT : policies, QueueOrder.values(), QueueOrder::label);
         List<Backfill> backfills = EnumOption.all("--backfill", options.backfill(), Backfill.values(), Backfill::label);
@@ -73,7 +81,7 @@ final class QueueSimulation {
             jobs += (long) part.size() * Math.max(1, jitterSeeds.size());
         }
         return new QueueSimulation(
-                orders, backfills, events, workload, logs, jobs * orders.size() * backfills.size(), gangSetup);
+                orders, backfills, schedulers, !trace.form().equals(TraceFile.SWF), events, workload, logs, jobs * ((long) orders.size() * backfills.size() + schedulers.size()), gangSetup);
     }
 
     private static EventOrder events(QueueOptions options) {
@@ -109,29 +117,31 @@ final class QueueSimulation {
         return notes;
     }
 
-    /** Runs every combination of queue order and backfill policy. */
+    /** Runs every combination of queue order and backfill policy, and then the user's schedulers. */
     List<QueueRow> run(Progress progress) {
         List<QueueRow> rows = new ArrayList<>();
         for (QueueOrder order : orders) {
             for (Backfill backfill : backfills) {
-                rows.add(row(new ReplaySetting(order, backfill, events, workload.processors()), progress));
+                ReplaySetting setting = new ReplaySetting(order, backfill, events, workload.processors());
+                rows.add(row(backfill.label(), log -> run(setting, log, progress)));
             }
         }
+        schedulers.forEach(command -> rows.add(row("", log -> run(command, log, progress))));
         return rows;
     }
 
-    private QueueRow row(ReplaySetting setting, Progress progress) {
-        Run first = run(setting, logs.get(0).get(), progress);
+    private QueueRow row(String backfill, Function<JobLog, Run> replay) {
+        Run first = replay.apply(logs.get(0).get());
         List<QueueOutcome> outcomes = new ArrayList<>(List.of(first.replayed.outcome()));
         List<GangOutcome> gangs = new ArrayList<>(first.gangs.stream().toList());
         for (Supplier<JobLog> log : logs.subList(1, logs.size())) {
-            Run run = run(setting, log.get(), progress);
+            Run run = replay.apply(log.get());
             outcomes.add(run.replayed.outcome());
             run.gangs.ifPresent(gangs::add);
         }
         return new QueueRow(
-                setting.order(),
-                setting.backfill(),
+                first.policy,
+                backfill,
                 QueueOutcome.mean(outcomes),
                 workload.dropped(),
                 gangs.isEmpty() ? Optional.empty() : Optional.of(GangOutcome.mean(gangs)),
@@ -140,14 +150,23 @@ final class QueueSimulation {
 
     private Run run(ReplaySetting setting, JobLog log, Progress progress) {
         if (gangSetup.isEmpty()) {
-            return new Run(new BatchReplay(setting, log, progress).play(), Optional.empty());
+            return new Run(setting.order().label(), new BatchReplay(setting, log, progress).play(), Optional.empty());
         }
         NodeMachine machine =
                 new NodeMachine(gangSetup.get().cluster(), gangSetup.get().form(), setting.predictsEnds());
         Replayed replayed = new BatchReplay(setting, machine, log, progress).play();
-        return new Run(replayed, Optional.of(machine.outcome()));
+        return new Run(setting.order().label(), replayed, Optional.of(machine.outcome()));
+    }
+
+    private Run run(String command, JobLog log, Progress progress) {
+        try (ExternalDispatcher scheduler = gangSetup
+                .map(nodes -> ExternalDispatcher.onNodes(command, nodes.cluster(), nodes.form()))
+                .orElseGet(() -> ExternalDispatcher.counted(command, workload.processors(), gpus))) {
+            Replayed replayed = new BatchReplay(events, scheduler, log, progress).play();
+            return new Run(scheduler.name(), replayed, scheduler.outcome());
+        }
     }
 
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-    private record Run(Replayed replayed, Optional<GangOutcome> gangs) {}
+    private record Run(String policy, Replayed replayed, Optional<GangOutcome> gangs) {}
 }

@@ -28,15 +28,15 @@ final class QueueTable {
                 .many(
                         "policies",
                         rows.stream()
-                                .map(row -> new Resource(row.order().label(), (writer, json) -> fields(row, json)))
+                                .map(row -> new Resource(row.policy(), (writer, json) -> fields(row, json)))
                                 .toList(),
                         () -> table(rows) + footnotes(notes));
     }
 
     private static void fields(QueueRow row, JsonGenerator json) throws IOException {
         QueueOutcome outcome = row.outcome();
-        json.writeStringField("name", row.order().label());
-        json.writeStringField("backfill", row.backfill().label());
+        json.writeStringField("name", row.policy());
+        json.writeStringField("backfill", row.backfill());
         json.writeNumberField("jobs", outcome.jobs());
         json.writeNumberField("dropped", row.dropped());
         json.writeNumberField("boundedSlowdown", outcome.boundedSlowdown());
@@ -77,8 +77,8 @@ final class QueueTable {
     private static List<Object> cells(QueueRow row) {
         QueueOutcome outcome = row.outcome();
         return List.of(
-                row.order().label(),
-                row.backfill().label(),
+                row.policy(),
+                row.backfill(),
                 outcome.jobs(),
                 number("%.4f", outcome.boundedSlowdown()),
                 number("%.1f", outcome.p99BoundedSlowdown()),

@@ -12,6 +12,7 @@ import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Printer;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.scheduler.virtual.ClusterRefusal;
+import io.surestate.sim.external.SchedulerFailure;
 import io.surestate.sim.openb.PolicyResult;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Option;
             "      --pack supernode --policy fcfs,sjf",
             "  ssctl simulate --cluster openb:nodes.csv --workload openb:pods.csv \\",
             "      --policy random,bestfit,fgd,surestate",
+            "  ssctl simulate --workload swf:kth.swf.gz --scheduler 'python3 mine.py'",
             "  ssctl simulate --workload nextflow:trace.txt",
             "  ssctl simulate --workload sacct:jobs.txt --cluster slurm:slurm.conf \\",
             "      --rules site",
@@ -79,6 +81,13 @@ public final class Simulate implements Callable<Integer> {
             description =
                     "Queue or placement policies, comma-separated. Default: fcfs; for openb: surestate; for nextflow: all.")
     private List<String> policies = List.of();
+
+    @Option(
+            names = "--scheduler",
+            paramLabel = "COMMAND",
+            description =
+                    "swf, philly, gavel, openb: also run your own scheduler, a program on the scheduler library, with this shell command; may be repeated.")
+    private List<String> schedulers = List.of();
 
     @Option(
             names = "--plot",
@@ -139,6 +148,8 @@ public final class Simulate implements Callable<Integer> {
             }
         } catch (ClusterRefusal refused) {
             throw CliException.refused(ErrorCodes.shortName(refused.code()) + ": " + refused.getMessage());
+        } catch (SchedulerFailure failed) {
+            throw CliException.refused("INVALID_ARGUMENT: --scheduler: " + failed.getMessage());
         }
         return ExitCode.DONE;
     }
@@ -173,6 +184,7 @@ public final class Simulate implements Callable<Integer> {
         cluster.note(uses);
         placement.note(uses);
         return uses.note("--policy", !policies.isEmpty(), TraceFile.POLICY_FORMATS)
+                .note("--scheduler", !schedulers.isEmpty(), TraceFile.SCHEDULER_FORMATS)
                 .note("--rules", !rules.isEmpty(), List.of(TraceFile.SACCT))
                 .note("--plot", !plot.isEmpty(), TraceFile.PLOTTED_FORMATS);
     }
@@ -214,7 +226,7 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private void queue(TraceFile trace, PlotFile page, Optional<GangSetup> gangSetup) {
-        QueueSimulation simulation = QueueSimulation.of(trace, policies, queue, gangSetup);
+        QueueSimulation simulation = QueueSimulation.of(trace, policies, schedulers, queue, gangSetup);
         List<QueueRow> rows;
         try (ProgressLine progress = ProgressLine.on(context, simulation.totalJobs(), "jobs")) {
             rows = simulation.run(progress::step);
@@ -231,7 +243,7 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private void place(TraceFile trace, PlotFile page) {
-        PlacementSimulation simulation = PlacementSimulation.of(trace, policies, cluster.openb(), placement);
+        PlacementSimulation simulation = PlacementSimulation.of(trace, policies, schedulers, cluster.openb(), placement);
         List<PolicyResult> results;
         try (ProgressLine progress = ProgressLine.on(context, simulation.steps(), "% of runs")) {
             results = simulation.run(context.threads(), progress::step);

@@ -22,6 +22,9 @@ record TraceFile(String form, Path file) {
     /** Formats that compare policies. */
     static final List<String> POLICY_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW);
 
+    /** Formats that a user's scheduler runs on. */
+    static final List<String> SCHEDULER_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);
+
     /** Formats whose replay has curves. */
     static final List<String> PLOTTED_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);
     /** Formats of queued jobs. */

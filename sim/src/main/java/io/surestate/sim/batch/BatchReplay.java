@@ -12,11 +12,10 @@ import java.util.PriorityQueue;
 public final class BatchReplay {
     private static final int REPORT_EVERY = 1_024;
 
-    private final ReplaySetting setting;
+    private final EventOrder events;
     private final JobLog log;
     private final Progress progress;
-    private final JobQueue queue;
-    private final Machine machine;
+    private final Dispatcher dispatcher;
     private final Measures measures;
     private final PriorityQueue<Run> running = new PriorityQueue<>();
     private int next;
@@ -42,27 +41,39 @@ public final class BatchReplay {
      * @throws IllegalArgumentException a job is wider than the machine
      */
     public BatchReplay(ReplaySetting setting, Machine machine, JobLog log, Progress progress) {
-        if (log.processorsMax() > machine.total()) {
-            throw new IllegalArgumentException(
-                    "a job of " + log.processorsMax() + " processors never fits on " + machine.total());
-        }
+        this(
+                setting.events(),
+                new QueueDispatcher(new JobQueue(setting.order(), setting.backfill()), machine),
+                log,
+                progress);
         if (machine.total() != setting.processors() || machine.free() != machine.total()) {
             throw new IllegalArgumentException("machine: " + machine.free() + " of " + machine.total()
                     + " processors free (expected: all of " + setting.processors() + ")");
         }
-        this.setting = setting;
+    }
+
+    /**
+     * Sets up a replay in which something else than the built-in queue starts the jobs.
+     *
+     * @throws IllegalArgumentException a job is wider than the machine
+     */
+    public BatchReplay(EventOrder events, Dispatcher dispatcher, JobLog log, Progress progress) {
+        if (log.processorsMax() > dispatcher.total()) {
+            throw new IllegalArgumentException(
+                    "a job of " + log.processorsMax() + " processors never fits on " + dispatcher.total());
+        }
+        this.events = events;
         this.log = log;
         this.progress = progress;
-        this.queue = new JobQueue(setting.order(), setting.backfill());
-        this.machine = machine;
-        this.measures = new Measures(log.size(), machine.total());
+        this.dispatcher = dispatcher;
+        this.measures = new Measures(log.size(), dispatcher.total());
     }
 
     /** Plays everything. */
     public Replayed play() {
         while (next < log.size() || !running.isEmpty()) {
             long now = Math.min(nextSubmission(), nextEnd());
-            switch (setting.events()) {
+            switch (events) {
                 case TOGETHER -> together(now);
                 case ONE_BY_ONE -> oneByOne(now);
                 case REQUESTS_EXPIRE_FIRST -> {
@@ -71,8 +82,8 @@ public final class BatchReplay {
                 }
             }
         }
-        if (!queue.isEmpty()) {
-            throw new IllegalStateException(queue.size() + " jobs do not fit on an empty machine");
+        if (dispatcher.pending() > 0) {
+            throw dispatcher.stuck();
         }
         progress.done(ended % REPORT_EVERY);
         return measures.result();
@@ -112,7 +123,7 @@ public final class BatchReplay {
     private void expire(long now) {
         for (Run run : running) {
             if (run.end == now && run.start + run.job.requested() == now && !run.expired) {
-                machine.release(run.job, now);
+                dispatcher.release(run.job, now);
                 run.expired = true;
             }
         }
@@ -120,26 +131,26 @@ public final class BatchReplay {
 
     private void submit() {
         int job = next++;
-        queue.add(QueuedJob.requesting(job, log.user(job), log.submit(job), log.requested(job), log.processors(job)));
+        dispatcher.submit(QueuedJob.requesting(job, log.user(job), log.submit(job), log.requested(job), log.processors(job)));
     }
 
     private void end(Run run, long now) {
         if (!run.expired) {
-            machine.release(run.job, now);
+            dispatcher.release(run.job, now);
         }
-        queue.ended(run.job, run.end - run.start);
+        dispatcher.ended(run.job, run.end - run.start);
         if (++ended % REPORT_EVERY == 0) {
             progress.done(REPORT_EVERY);
         }
     }
 
     private void pass(long now) {
-        for (QueuedJob job : queue.pass(now, machine)) {
+        for (QueuedJob job : dispatcher.pass(now)) {
             long ran = log.run((int) job.id());
             running.add(new Run(job, now, now + ran, starts++));
             measures.started(job, now, ran);
         }
-        measures.at(now, queue.size(), machine.total() - machine.free());
+        measures.at(now, dispatcher.pending(), dispatcher.total() - dispatcher.free());
     }
 
     private static final class Run implements Comparable<Run> {

@@ -35,6 +35,13 @@ final class GangMeasures {
         this.freeNow = cluster.total();
     }
 
+    /** Counts the domains of the level that gangs are packed into, or else of the innermost. */
+    static GangMeasures of(GangCluster cluster, GangForm form) {
+        List<String> levels = cluster.levels();
+        String innermost = levels.isEmpty() ? "" : levels.get(levels.size() - 1);
+        return new GangMeasures(cluster, form.pack().isEmpty() ? innermost : form.pack());
+    }
+
     /** @param nodes of the tasks, by rank */
     void started(List<String> nodes, long now) {
         advance(now);

@@ -61,9 +61,7 @@ public final class NodeMachine implements Machine {
         this.scheduler = new DefaultScheduler(
                 Names.SCHEDULER_DEFAULT, new Policies().named(POLICY).orElseThrow(), new SplittableRandom(1));
         this.counted = new ProcessorCapacity(gangCluster.total(), predicting);
-        List<String> levels = gangCluster.levels();
-        String innermost = levels.isEmpty() ? "" : levels.get(levels.size() - 1);
-        this.measures = new GangMeasures(gangCluster, form.pack().isEmpty() ? innermost : form.pack());
+        this.measures = GangMeasures.of(gangCluster, form);
     }
 
     @Override

@@ -1,25 +1,21 @@
 package io.surestate.sim.openb;
 
 import io.surestate.api.Names;
-import io.surestate.scheduler.capacity.ClusterCapacity;
-import io.surestate.scheduler.capacity.Shape;
-import io.surestate.scheduler.placer.Placer;
-import io.surestate.scheduler.placer.ScoredPlacement;
-import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.Progress;
+import io.surestate.sim.external.SchedulerFailure;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -97,91 +93,92 @@ public final class InflationExperiment {
      * @param progress notified of each finished percent of each run, {@value #STEPS_PER_RUN} in all
      */
     public PolicyResult run(String name, PolicyFactory policy, List<Long> seeds, Executor executor, Progress progress) {
+        return run(
+                () -> name,
+                (nodes, generator) -> new PolicyPlacer(nodes, policy, generator, ledger, nanos),
+                seeds,
+                executor,
+                progress);
+    }
+
+    /**
+     * Runs a user's scheduler instead of a policy, with a process of its own for each seed.
+     *
+     * @throws SchedulerFailure it has failed
+     */
+    public PolicyResult runScheduler(String command, List<Long> seeds, Executor executor, Progress progress) {
+        AtomicReference<String> name = new AtomicReference<>("");
+        return run(
+                () -> String.valueOf(name.get()),
+                (nodes, generator) -> {
+                    ExternalPlacer placer = new ExternalPlacer(nodes, command, nanos);
+                    name.set(placer.name());
+                    return placer;
+                },
+                seeds,
+                executor,
+                progress);
+    }
+
+    private PolicyResult run(
+            Supplier<String> name,
+            BiFunction<OpenbCluster, RandomGenerator, PodPlacer> placers,
+            List<Long> seeds,
+            Executor executor,
+            Progress progress) {
         Histogram decisions = new ConcurrentHistogram(DECISION_NANOS_MAX, 3);
         List<CompletableFuture<SeedRun>> running = seeds.stream()
-                .map(seed ->
-                        CompletableFuture.supplyAsync(() -> new Run(policy, seed, decisions, progress).run(), executor))
+                .map(seed -> CompletableFuture.supplyAsync(() -> runSeed(placers, seed, decisions, progress), executor))
                 .toList();
         List<SeedRun> runs = running.stream().map(InflationExperiment::result).toList();
         return new PolicyResult(
-                name, runs, decisions.getValueAtPercentile(50) / 1000.0, decisions.getValueAtPercentile(99) / 1000.0);
+                name.get(),
+                runs,
+                decisions.getValueAtPercentile(50) / 1000.0,
+                decisions.getValueAtPercentile(99) / 1000.0);
     }
 
     private static SeedRun result(CompletableFuture<SeedRun> running) {
         try {
             return running.join();
         } catch (CompletionException failed) {
-            throw failed.getCause() instanceof ClusterRefusal refused ? refused : failed;
+            Throwable cause = failed.getCause();
+            throw cause instanceof ClusterRefusal || cause instanceof SchedulerFailure ? (RuntimeException) cause : failed;
         }
     }
 
-    /** One seed. Not thread-safe. */
-    private final class Run {
-        private final long seed;
-        private final Histogram decisions;
-        private final Progress progress;
-        private final List<OpenbPod> arrivals;
-        private final ClusterCapacity capacity;
-        private final Policy policy;
-        private final Placer placer;
-        private final Optional<PodLedger> books;
-        private final Map<OpenbPod, Shape> shapes = new HashMap<>();
-
-        Run(PolicyFactory factory, long seed, Histogram decisions, Progress progress) {
-            this.seed = seed;
-            this.decisions = decisions;
-            this.progress = progress;
-            RandomGenerator generator = random.apply(seed);
-            arrivals = Arrivals.of(pods, inflate * cluster.gpuMilli(), generator);
-            OpenbCluster shuffled = cluster.shuffled(generator);
-            capacity = shuffled.capacity();
-            books = ledger ? Optional.of(new PodLedger(shuffled.nodes())) : Optional.empty();
-            policy = factory.create(capacity, generator);
-            placer = new Placer(capacity, policy);
-        }
-
-        SeedRun run() {
-            Columns columns = new Columns();
-            long requested = 0;
-            long used = 0;
-            int placed = 0;
+    private SeedRun runSeed(
+            BiFunction<OpenbCluster, RandomGenerator, PodPlacer> placers,
+            long seed,
+            Histogram decisions,
+            Progress progress) {
+        RandomGenerator generator = random.apply(seed);
+        List<OpenbPod> arrivals = Arrivals.of(pods, inflate * cluster.gpuMilli(), generator);
+        Columns columns = new Columns();
+        long requested = 0;
+        long used = 0;
+        int placed = 0;
+        try (PodPlacer placer = placers.apply(cluster.shuffled(generator), generator)) {
             for (int i = 0; i < arrivals.size(); i++) {
                 OpenbPod pod = arrivals.get(i);
                 requested += pod.totalGpuMilli();
-                if (place(pod)) {
+                if (placer.place(pod, took -> decisions.recordValue(Math.min(DECISION_NANOS_MAX, Math.max(0, took))))) {
                     used += pod.totalGpuMilli();
                     placed++;
                 }
                 columns.note(percent(requested), percent(used));
-                report(i + 1);
+                long steps = STEPS_PER_RUN * (i + 1L) / arrivals.size() - (long) STEPS_PER_RUN * i / arrivals.size();
+                if (steps > 0) {
+                    progress.done(steps);
+                }
             }
-            books.ifPresent(all -> all.check(capacity));
-            return new SeedRun(seed, arrivals.size(), placed, columns.means());
+            placer.check();
         }
+        return new SeedRun(seed, arrivals.size(), placed, columns.means());
+    }
 
-        private boolean place(OpenbPod pod) {
-            Shape shape = shapes.computeIfAbsent(pod, OpenbPod::shape);
-            long begun = nanos.getAsLong();
-            policy.observe(shape);
-            Optional<ScoredPlacement> placement = placer.best(shape);
-            placement.ifPresent(found -> capacity.take(found.node(), found.fit()));
-            decisions.recordValue(Math.min(DECISION_NANOS_MAX, Math.max(0, nanos.getAsLong() - begun)));
-            placement.ifPresent(
-                    found -> books.ifPresent(all -> all.placed(pod, capacity.node(found.node()), found.fit())));
-            return placement.isPresent();
-        }
-
-        private double percent(long milli) {
-            return (double) PERCENT * milli / cluster.gpuMilli();
-        }
-
-        private void report(int arrived) {
-            long before = (long) STEPS_PER_RUN * (arrived - 1) / arrivals.size();
-            long now = (long) STEPS_PER_RUN * arrived / arrivals.size();
-            if (now > before) {
-                progress.done(now - before);
-            }
-        }
+    private double percent(long milli) {
+        return (double) PERCENT * milli / cluster.gpuMilli();
     }
 
     /** Means by rounded percent. */

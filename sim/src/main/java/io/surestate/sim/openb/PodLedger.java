@@ -69,17 +69,7 @@ final class PodLedger {
 
     /** Commits a pod's placement. */
     void placed(OpenbPod pod, NodeRow node, Fit fit) {
-        Job job = cluster.submit(Job.newBuilder()
-                .setName(GROUP + "-" + ++pods)
-                .setTenant(TENANT)
-                .setSpec(JobSpec.newBuilder()
-                        .setType(JobType.JOB_TYPE_BATCH)
-                        .setScheduler(Names.SCHEDULER_DEFAULT)
-                        .addGroups(TaskGroup.newBuilder()
-                                .setName(GROUP)
-                                .setCount(1)
-                                .setResources(request(pod))))
-                .build());
+        Job job = cluster.submit(job(++pods, request(pod)));
         Claim.Builder claim = Claims.of(node, fit).toBuilder().clearCores();
         if (pod.cpuMilli() > 0) {
             claim.addCountables(consumable(pod.cpuMilli()));
@@ -99,7 +89,21 @@ final class PodLedger {
                 .build());
     }
 
-    private static Resources request(OpenbPod pod) {
+    static Job job(long number, Resources request) {
+        return Job.newBuilder()
+                .setName(GROUP + "-" + number)
+                .setTenant(TENANT)
+                .setSpec(JobSpec.newBuilder()
+                        .setType(JobType.JOB_TYPE_BATCH)
+                        .setScheduler(Names.SCHEDULER_DEFAULT)
+                        .addGroups(TaskGroup.newBuilder()
+                                .setName(GROUP)
+                                .setCount(1)
+                                .setResources(request)))
+                .build();
+    }
+
+    static Resources request(OpenbPod pod) {
         Resources.Builder request = Resources.newBuilder().setMemoryBytes(pod.memoryMib() << MEBIBYTE_SHIFT);
         if (pod.cpuMilli() > 0) {
             request.addCountables(consumable(pod.cpuMilli()));

@@ -1,0 +1,181 @@
+package io.surestate.sim.nodes;
+
+import io.surestate.api.Words;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.Resources;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.sim.batch.Dispatcher;
+import io.surestate.sim.external.ExternalScheduler;
+import io.surestate.sim.external.PlainNodes;
+import io.surestate.sim.external.SchedulerFailure;
+import io.surestate.statemachine.state.Amounts;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/** Has a user's scheduler start the jobs of one replay. Each processor of a job is a task. Not thread-safe. */
+public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
+    private static final long SECOND_MILLIS = 1_000;
+    private static final int GPUS_PER_NODE = 8;
+    private static final int CORES_PER_NODE = 64;
+
+    private final VirtualCluster cluster;
+    private final int total;
+    private final IntFunction<Job> form;
+    private final Optional<GangMeasures> measures;
+    private final ExternalScheduler scheduler;
+    private final Map<String, QueuedJob> pending = new HashMap<>();
+    private final Map<Long, Running> running = new HashMap<>();
+    private int used;
+
+    private record Running(String uid, List<String> nodes) {}
+
+    private ExternalDispatcher(
+            String command, VirtualCluster cluster, int total, IntFunction<Job> form, Optional<GangMeasures> measures) {
+        this.cluster = cluster;
+        this.total = total;
+        this.form = form;
+        this.measures = measures;
+        this.scheduler = new ExternalScheduler(command, cluster);
+    }
+
+    /** Starts the command for a replay on described nodes. */
+    public static ExternalDispatcher onNodes(String command, GangCluster nodes, GangForm form) {
+        int mostFree = nodes.mostFree(form.pack());
+        return new ExternalDispatcher(
+                command,
+                nodes.begin(),
+                nodes.total(),
+                size -> form.job("", nodes.kind(), size, mostFree),
+                Optional.of(GangMeasures.of(nodes, form)));
+    }
+
+    /** Starts the command for a replay on counted GPUs or cores. They are spread over nodes, of which a job may use any. */
+    public static ExternalDispatcher counted(String command, int total, boolean gpus) {
+        int each = gpus ? GPUS_PER_NODE : CORES_PER_NODE;
+        if (total > (long) each * NodeLimits.NODES_MAX) {
+            throw new SchedulerFailure("cannot have " + total + " processors (expected: at most "
+                    + each * NodeLimits.NODES_MAX + ")");
+        }
+        VirtualCluster cluster = VirtualCluster.empty();
+        for (int first = 0; first < total; first += each) {
+            int count = Math.min(each, total - first);
+            cluster.register(
+                    String.format(Locale.ROOT, "node-%05d", first / each),
+                    PlainNodes.spec(gpus ? 0 : count, 0, gpus ? count : 0, ""));
+        }
+        GangForm form = new GangForm("", false);
+        return new ExternalDispatcher(
+                command,
+                cluster,
+                total,
+                size -> {
+                    Job.Builder job = form.job("", DeviceKind.DEVICE_KIND_GPU, size, 0).toBuilder();
+                    if (!gpus) {
+                        job.getSpecBuilder()
+                                .getGroupsBuilder(0)
+                                .setResources(Resources.newBuilder().setCpuMillicores(Amounts.WHOLE_MILLI));
+                    }
+                    return job.build();
+                },
+                Optional.empty());
+    }
+
+    /** The name that the scheduler has given itself. */
+    public String name() {
+        return scheduler.name();
+    }
+
+    /** The placement metrics so far; empty if processors are only counted. */
+    public Optional<GangOutcome> outcome() {
+        return measures.map(GangMeasures::outcome);
+    }
+
+    @Override
+    public int total() {
+        return total;
+    }
+
+    @Override
+    public int free() {
+        return total - used;
+    }
+
+    @Override
+    public int pending() {
+        return pending.size();
+    }
+
+    @Override
+    public void submit(QueuedJob job) {
+        if (job.processors() > JobLimits.TASKS_PER_GROUP_MAX) {
+            throw new SchedulerFailure("cannot have a job of " + job.processors() + " processors (expected: at most "
+                    + JobLimits.TASKS_PER_GROUP_MAX + ")");
+        }
+        Job.Builder request = form.apply(job.processors()).toBuilder().setName("job-" + job.id());
+        request.getSpecBuilder()
+                .setTimeLimitMillis(job.hasLimit() ? Math.max(1, job.requested()) * SECOND_MILLIS : 0);
+        if (job.hasUser()) {
+            request.getSpecBuilder().addLabelsBuilder().setKey("user").setValue(Integer.toString(job.user()));
+        }
+        cluster.advance(job.submitted() * SECOND_MILLIS);
+        pending.put(scheduler.submit(request.build()), job);
+    }
+
+    @Override
+    public List<QueuedJob> pass(long now) {
+        if (pending.isEmpty()) {
+            return List.of();
+        }
+        cluster.advance(now * SECOND_MILLIS);
+        List<QueuedJob> started = new ArrayList<>();
+        for (GangPlacement gang : scheduler.round()) {
+            scheduler.commit(gang);
+            QueuedJob job = pending.remove(gang.getJobUid());
+            if (job == null) {
+                throw new SchedulerFailure("placed a gang without a job (expected: only the jobs of the trace)");
+            }
+            List<String> nodes = gang.getPlacementsList().stream()
+                    .sorted(Comparator.comparingInt(Placement::getIndex))
+                    .map(Placement::getNode)
+                    .toList();
+            running.put(job.id(), new Running(gang.getJobUid(), nodes));
+            used += job.processors();
+            measures.ifPresent(all -> all.started(nodes, now));
+            started.add(job);
+        }
+        return started;
+    }
+
+    @Override
+    public void release(QueuedJob job, long now) {
+        Running ended = Objects.requireNonNull(running.remove(job.id()));
+        cluster.advance(now * SECOND_MILLIS);
+        cluster.finish(ended.uid());
+        used -= job.processors();
+        measures.ifPresent(all -> all.ended(ended.nodes(), now));
+    }
+
+    @Override
+    public RuntimeException stuck() {
+        return new SchedulerFailure("left " + Words.counted(pending(), "job")
+                + " pending on the idle cluster at the end of the trace (expected: it places every job)");
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}
