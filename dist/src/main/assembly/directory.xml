@@ -39,15 +39,12 @@
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
-    <!-- The example schedulers, at the paths under which the manual links them. -->
+    <!-- The examples of the API, at the paths under which the manual links them. -->
     <fileSet>
       <directory>../testkit/src/test</directory>
       <outputDirectory>testkit/src/test</outputDirectory>
       <includes>
-        <include>java/io/surestate/testkit/example/FreeNode.java</include>
         <include>java/io/surestate/testkit/example/OwnReservation.java</include>
-        <include>java/io/surestate/testkit/example/OwnScheduler.java</include>
-        <include>java/io/surestate/testkit/example/SentPlans.java</include>
         <include>python/own_scheduler.py</include>
       </includes>
     </fileSet>

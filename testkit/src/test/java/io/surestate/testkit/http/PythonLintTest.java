@@ -17,10 +17,13 @@ class PythonLintTest {
     private static final String PACKAGE =
             Repository.file("client/src/main/python").toString();
 
+    private static final String SCHEDULER =
+            Repository.file("conf/examples/scheduler/best_fit.py").toString();
+
     @Test
     void thePackageIsTypedAndFormatted() throws Exception {
-        run("mypy", "--strict", "--cache-dir=/dev/null", PACKAGE + "/surestate");
-        run("ruff", "check", "--no-cache", PACKAGE);
+        run("mypy", "--strict", "--cache-dir=/dev/null", PACKAGE + "/surestate", SCHEDULER);
+        run("ruff", "check", "--no-cache", PACKAGE, SCHEDULER);
         run("ruff", "format", "--no-cache", "--diff", PACKAGE);
     }
 

@@ -1,0 +1,73 @@
+package io.surestate.testkit.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A scheduler library with its runtime. Python takes the package from a wheel, as users do. */
+enum Library {
+    JAVA,
+    DEBIAN_PYTHON,
+    CURRENT_PYTHON;
+
+    private static final List<String> JVM = List.of(
+            Path.of(System.getProperty("java.home"), "bin/java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"));
+
+    private static @Nullable Path wheel;
+
+    /** The command that runs the manual's example. */
+    List<String> bestFit() throws IOException, InterruptedException {
+        return this == JAVA
+                ? java(Repository.file("conf/examples/scheduler/BestFit.java").toString())
+                : python("conf/examples/scheduler/best_fit.py");
+    }
+
+    List<String> fifo() throws IOException, InterruptedException {
+        return this == JAVA ? java(FifoScheduler.class.getName()) : python("testkit/src/test/python/fifo_scheduler.py");
+    }
+
+    private static List<String> java(String... arguments) {
+        return Stream.concat(JVM.stream(), Stream.of(arguments)).toList();
+    }
+
+    /** Skips the test if this Python lacks grpcio. */
+    List<String> python(String file, String... arguments) throws IOException, InterruptedException {
+        Path frameworks = Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", ""));
+        Path python = this == DEBIAN_PYTHON ? Path.of("/usr/bin/python3") : frameworks.resolve("grpc/bin/python");
+        assumeTrue(
+                Files.exists(this == DEBIAN_PYTHON ? Path.of("/usr/lib/python3/dist-packages/grpc") : python),
+                "skipped: no grpcio (expected: python3-grpcio, .ci/frameworks and SURESTATE_FRAMEWORKS)");
+        return Stream.concat(
+                        Stream.of("env", "PYTHONPATH=" + wheel(), python.toString(), Repository.file(file).toString()),
+                        Stream.of(arguments))
+                .toList();
+    }
+
+    private static synchronized Path wheel() throws IOException, InterruptedException {
+        if (wheel == null) {
+            Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "wheel");
+            Process packer = new ProcessBuilder(java(
+                            Repository.file("dist/src/build/java/Wheel.java").toString(),
+                            Repository.file("").toAbsolutePath().toString(),
+                            "0",
+                            directory.toString()))
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(packer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(packer.waitFor()).as(output).isZero();
+            wheel = directory.resolve("surestate-0-py3-none-any.whl");
+        }
+        return wheel;
+    }
+}

@@ -1,0 +1,380 @@
+package io.surestate.testkit.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.surestate.api.Tokens;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.LedgerGrpc;
+import io.surestate.api.v1.ListHistoryRequest;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.SetQueueSettingsRequest;
+import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
+import io.surestate.daemon.ServiceManager;
+import io.surestate.manifest.config.ConfigFile;
+import io.surestate.manifest.dialect.ManifestReader;
+import io.surestate.server.ServerAssembly;
+import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.server.config.ServerConfig;
+import io.surestate.server.datadir.FirstStart;
+import io.surestate.server.datadir.RestoreAssembly;
+import io.surestate.server.replication.disk.Directories;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.testkit.upgrade.Release;
+import io.surestate.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Both scheduler libraries, mostly with the manual's example, on real servers. */
+@Tag("scheduling")
+class SchedulerLibraryTest {
+    private static final Duration SOON = SchedulerCopy.SOON;
+    private static final String FOREVER = "env: {FAKE_RUN_MILLIS: '3600000'}";
+    private static final String BRIEFLY = "env: {FAKE_RUN_MILLIS: '50'}";
+    private static final String WHOLE_NODE = "resources: {cpu: 1500m, memory: 1Gi, devices: [{kind: GPU, count: 8}]}";
+
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final List<SchedulerCopy> copies = new ArrayList<>();
+    private final Map<String, String> variables = new HashMap<>();
+    private String scheduler = "best-fit";
+
+    @TempDir
+    private Path directory;
+
+    private ClusterLayout layout;
+    private Api api;
+
+    @AfterEach
+    void stop() throws Exception {
+        copies.forEach(copy -> System.out.println(copy.log()));
+        for (AutoCloseable one : started) {
+            one.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closing(T one) {
+        started.push(one);
+        return one;
+    }
+
+    private void use(ClusterLayout used) {
+        layout = used;
+        api = closing(Api.of(layout));
+        variables.put("SSCTL_SERVER", SchedulerCopy.servers(layout));
+    }
+
+    private JvmCluster startServers(int count) {
+        use(ClusterLayout.of(directory, count).withDefaultTiming());
+        return closing(JvmCluster.start(layout));
+    }
+
+    private List<String> startNodes(int count) {
+        closing(ProcessCluster.of(layout)).startFakeNodes("fakes", count + "x8");
+        await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == count);
+        return api.nodes().getNodesList().stream().map(node -> node.getName()).toList();
+    }
+
+    private SchedulerCopy start(List<String> command, Map<String, String> own) throws IOException {
+        SchedulerCopy copy = closing(SchedulerCopy.start(command, layout, own));
+        copies.add(copy);
+        return copy;
+    }
+
+    private String ssctl(String line) {
+        return new InProcessSsctl(directory, variables).succeed(line);
+    }
+
+    /** The fields of the job and of its one group are in YAML's flow style. Returns the uid. */
+    private String submit(String name, String jobFields, String groupFields) {
+        Job job = new ManifestReader()
+                .readJob(
+                        name,
+                        "{name: %s, scheduler: %s, groups: [{name: main, command: ['true'], %s}], %s}"
+                                .formatted(name, scheduler, groupFields, jobFields));
+        SubmitJobRequest.Builder request = SubmitJobRequest.newBuilder().setJob(job);
+        request.getHeaderBuilder().setTenant(job.getTenant());
+        return api.client()
+                .call(JobsGrpc.getSubmitJobMethod(), request.build(), SOON)
+                .getJob()
+                .getUid();
+    }
+
+    private GetJobResponse job(String uid) {
+        return api.job(uid);
+    }
+
+    private void awaitPhase(String uid, JobPhase phase) {
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(job(uid).getJob().getStatus().getPhase()).isEqualTo(phase));
+    }
+
+    private void awaitSuccess(String uid) {
+        awaitPhase(uid, JobPhase.JOB_PHASE_SUCCEEDED);
+    }
+
+    private void awaitReason(String uid, String part) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(job(uid).getJob().getStatus().getSchedulerReason())
+                        .contains(part));
+    }
+
+    private List<String> nodesOf(String uid) {
+        return job(uid).getTasksList().stream()
+                .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
+                .map(Task::getNode)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void placesEveryKindOfJobWithoutAConflict(Library library) throws Exception {
+        List<String> command = library.bestFit();
+        startServers(1);
+        List<String> nodes = startNodes(4);
+        // These meet in the first round, in which the helpers and the built-in placer must not choose the same devices.
+        String held = submit("held", "held: true", BRIEFLY);
+        List<String> uids = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            uids.add(submit("whole-" + i, "tenant: t" + i, WHOLE_NODE + ", " + BRIEFLY));
+            uids.add(submit("spread-" + i, "", "count: 2, topology: {spread: node}, " + WHOLE_NODE + ", " + BRIEFLY));
+        }
+        uids.add(submit("array", "array: {indices: 0-19, maxRunning: 5}", WHOLE_NODE + ", " + BRIEFLY));
+        uids.add(submit("after", "dependencies: {afterOk: [array]}", BRIEFLY));
+        uids.add(submit("exclusive", "", "exclusive: true, " + BRIEFLY));
+        String shares = submit(
+                "shares",
+                "priority: 1",
+                "count: 3, nodeSelector: ['name=%s|!name', 'name!=%s'], %s, %s"
+                        .formatted(
+                                nodes.get(2),
+                                nodes.get(0),
+                                "resources: {cpu: 300m, devices: [{kind: GPU, count: 1, share: 300m}]}",
+                                BRIEFLY));
+        uids.add(shares);
+        String wide = submit("wide", "priority: 2", "count: 5, " + WHOLE_NODE);
+        String apart = submit("apart", "priority: 2", "count: 5, topology: {spread: node}");
+
+        SchedulerCopy copy = start(command, Map.of());
+
+        uids.forEach(this::awaitSuccess);
+        assertThat(job(shares).getTasksList()).extracting(Task::getNode).containsOnly(nodes.get(1));
+        assertThat(api.client()
+                        .call(
+                                LedgerGrpc.getListHistoryMethod(),
+                                ListHistoryRequest.newBuilder().setJobUid(shares).build(),
+                                SOON)
+                        .getChangesList())
+                .extracting(allocation -> allocation.getClaim().getDevices(0).getOrdinal())
+                .containsOnly(0);
+        awaitReason(wide, "no node has room");
+        assertThat(ssctl("job get wide")).contains("no node has room");
+        awaitReason(apart, "node");
+        assertThat(job(held).getJob().getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
+
+        // Three of four nodes: the gang can only move if it keeps two of its own.
+        String gang = submit("gang", "tenant: physics", "count: 3, " + WHOLE_NODE + ", " + FOREVER);
+        String drained = await().atMost(SOON)
+                .until(() -> nodesOf(gang), on -> on.size() == 3)
+                .get(0);
+        api.drain(drained, 0);
+        await().atMost(SOON).until(() -> nodesOf(gang), on -> on.size() == 3 && !on.contains(drained));
+        assertThat(job(gang).getJob().getStatus().getMoves()).isOne();
+        // On an overloaded machine, a node may be suspected for a moment.
+        assertThat(copy.log().lines().filter(line -> line.contains("is not placed") && !line.contains("SUSPECTED")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "CURRENT_PYTHON"})
+    void backsOffFromLimitsAndFindsTheNodeOutsideAReservation(Library library) throws Exception {
+        List<String> command = library.bestFit();
+        startServers(1);
+        List<String> nodes = startNodes(4);
+        api.client()
+                .call(
+                        SchedulingGrpc.getSetQueueSettingsMethod(),
+                        SetQueueSettingsRequest.newBuilder()
+                                .setSettings(QueueSettings.newBuilder().setLimitExternalSchedulers(true))
+                                .build(),
+                        SOON);
+        ssctl("reservation create firmware --duration 1d --nodes " + String.join(",", nodes.subList(0, 3)));
+        ssctl("tenant create small --max gpu=4");
+        String over = submit("over", "tenant: small", WHOLE_NODE + ", " + BRIEFLY);
+        String outside = submit("outside", "priority: 1", "resources: {cpu: 1}, " + FOREVER);
+        String builtin = submit("builtin", "", "topology: {spread: node}, resources: {cpu: 1}, " + FOREVER);
+
+        SchedulerCopy copy = start(command, Map.of());
+
+        await().atMost(SOON).until(() -> nodesOf(outside).equals(nodes.subList(3, 4)));
+        await().atMost(SOON).until(() -> nodesOf(builtin).equals(nodes.subList(3, 4)));
+        assertThat(copy.log()).doesNotContain("job builtin is not placed");
+        awaitReason(over, "quota");
+        ssctl("tenant update small --max gpu=8");
+        awaitSuccess(over);
+        // Without a backoff, each refusal would cause the next.
+        assertThat(copy.log().lines().filter(line -> line.contains("is not placed"))).hasSizeLessThan(50);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    void anotherCopyTakesOver(Library library) throws Exception {
+        List<String> command = library.bestFit();
+        JvmCluster servers = startServers(3);
+        startNodes(1);
+        SchedulerCopy first = start(command, Map.of());
+        first.awaitLog("is active");
+        SchedulerCopy second = start(command, Map.of());
+        second.awaitLog("stands by");
+        awaitSuccess(submit("before", "", BRIEFLY));
+
+        // The first server has their watches, whoever leads.
+        int leader = await().atMost(SOON).until(servers::leader, Optional::isPresent).orElseThrow();
+        servers.stop(leader);
+        awaitSuccess(submit("new-leader", "", BRIEFLY));
+        servers.restart(leader);
+        servers.stop(0);
+        awaitSuccess(submit("new-server", "", BRIEFLY));
+        System.out.println("the first copy has kept its lease: " + !second.log().contains("is active"));
+
+        await().atMost(SOON).until(() -> first.isActive() != second.isActive());
+        SchedulerCopy active = first.isActive() ? first : second;
+        SchedulerCopy standby = first.isActive() ? second : first;
+        active.signal("STOP");
+        awaitTakeover(library + " after SIGSTOP", "stopped");
+        active.signal("CONT");
+        await().atMost(SOON).until(() -> !active.isActive());
+        standby.close();
+        awaitTakeover(library + " after SIGKILL", "killed");
+    }
+
+    private void awaitTakeover(String label, String name) {
+        long begun = System.nanoTime();
+        String uid = submit(name, "", FOREVER);
+        awaitPhase(uid, JobPhase.JOB_PHASE_RUNNING);
+        System.out.println(label + ": placed in " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) + " ms");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "CURRENT_PYTHON"})
+    void outlastsAnExceptionAndARestore(Library library) throws Exception {
+        List<String> command = library.fifo();
+        scheduler = "fifo";
+        JvmCluster servers = startServers(1);
+        startNodes(1);
+        String before = submit("before", "", WHOLE_NODE + ", " + FOREVER);
+        String poison = submit("poison", "", BRIEFLY);
+        SchedulerCopy copy = start(command, Map.of());
+        awaitReason(before, "its scheduler has failed with Arithmetic");
+        assertThat(copy.log()).contains("poison");
+        api.cancel(poison);
+        Path backup = directory.resolve("backup");
+        awaitPhase(before, JobPhase.JOB_PHASE_RUNNING);
+        ssctl("backup " + backup);
+        String lost = submit("lost", "", WHOLE_NODE);
+        awaitReason(lost, "first in line");
+
+        servers.stop(0);
+        String yaml = ConfigFile.write(layout.config(0)).replaceFirst("clusterId: .*", "clusterId: restored");
+        ServerConfig config =
+                ConfigFile.read(Files.writeString(directory.resolve("restored.yaml"), yaml), ServerConfig.class);
+        Directories.delete(config.dataDir());
+        new RestoreAssembly(config).restore(backup);
+        closing(new ServerAssembly(config, FirstStart.REFUSED, Throwable::printStackTrace))
+                .start(ServiceManager.ofThisProcess());
+        use(layout);
+
+        // It is first in line only if the scheduler has forgotten the job that the backup lacks.
+        awaitReason(submit("later", "", WHOLE_NODE), "first in line");
+        assertThat(copy.log()).contains("listing the cluster again");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    void needsTheRoleSchedulerAndKeepsToItsTenant(Library library) throws Exception {
+        List<String> command = library.bestFit();
+        String admin = Tokens.generate();
+        use(ClusterLayout.of(directory, 1).withDefaultTiming().secured(AuthConfig.withBootstrapToken(admin)));
+        closing(JvmCluster.start(layout));
+        closing(ProcessCluster.of(layout)).startAgent("n1", "0", "1Gi");
+        String ca = layout.pki().ca().toString();
+        variables.putAll(Map.of("SSCTL_CA", ca, "SSCTL_TOKEN", admin));
+        Path token = Files.writeString(
+                directory.resolve("token"), ssctl("token create mine --role scheduler --tenant physics"));
+        String other = submit("other", "tenant: biology, priority: 1", "count: 1");
+        String own = submit("own", "tenant: physics", "topology: {spread: node}");
+
+        String viewer = ssctl("token create looks --role viewer").strip();
+        SchedulerCopy refused = start(command, Map.of("SSCTL_CA", ca, "SSCTL_TOKEN", viewer));
+        assertThat(refused.awaitExit()).isNotZero();
+        assertThat(refused.log()).contains("PERMISSION_DENIED");
+
+        SchedulerCopy bound = start(command, Map.of("SSCTL_CA", ca, "SSCTL_TOKEN_FILE", token.toString()));
+        awaitSuccess(own);
+        assertThat(bound.log()).doesNotContain("job other");
+        assertThat(job(other).getJob().getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
+
+        TlsFiles all = layout.pki().issue("CN=all,O=scheduler", TestPki.valid());
+        start(command, Map.of("SSCTL_CA", ca, "SSCTL_CERT", all.cert().toString(), "SSCTL_KEY", all.key().toString()));
+        awaitSuccess(other);
+        assertThat(ssctl("audit")).contains("CommitPlan").doesNotContain("PlaceGang");
+    }
+
+    @Test
+    void worksBesideTheReleaseWithoutLeasesPlacerAndStream() throws Exception {
+        use(ClusterLayout.of(directory, 1).withDefaultTiming());
+        closing(ProcessCluster.start(layout, Release.V0_4_0.classPath()));
+        startNodes(1);
+        for (Library library : List.of(Library.JAVA, Library.DEBIAN_PYTHON)) {
+            try (SchedulerCopy copy = start(library.bestFit(), Map.of())) {
+                String name = library.name().toLowerCase(Locale.ROOT).replace('_', '-');
+                awaitReason(submit(name + "-spread", "", "topology: {spread: node}"), "version 0.5.0");
+                awaitSuccess(submit(name, "", WHOLE_NODE + ", " + BRIEFLY));
+                copy.awaitLog("have no leases");
+            }
+        }
+        assertCommands(Library.DEBIAN_PYTHON, "unary", "streamed: [] acknowledged: True");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEBIAN_PYTHON", "CURRENT_PYTHON"})
+    void pythonStreamsConcurrentCommands(Library library) throws Exception {
+        startServers(1);
+        assertCommands(
+                library, "stream", "streamed: ['AcknowledgeOutcomesRequest', 'SubmitJobRequest'] acknowledged: True");
+    }
+
+    private void assertCommands(Library library, String way, String expected) throws Exception {
+        SchedulerCopy program = start(library.python("testkit/src/test/python/concurrent_commands.py", way), Map.of());
+        assertThat(program.awaitExit()).as(program.log()).isZero();
+        assertThat(program.log()).contains(expected);
+    }
+}

@@ -1,0 +1,163 @@
+package io.surestate.testkit.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Both scheduler libraries under {@code ssctl simulate}. */
+class SchedulerTraceTest {
+    private static final Path DATA = Path.of(System.getProperty("surestate.data", "../../shared/data"));
+
+    @TempDir
+    private Path directory;
+
+    private InProcessSsctl.Result simulate(String options, List<String> command) throws IOException {
+        String quoted = command.stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
+        Path script = Files.writeString(directory.resolve("scheduler"), "#!/bin/sh\nexec " + quoted + "\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        return new InProcessSsctl(directory, Map.of()).run("simulate -o json " + options + " --scheduler " + script);
+    }
+
+    /** The built-in policy's row and the scheduler's, without what names or times them. */
+    private List<JsonNode> rows(String options, List<String> command, String name) throws IOException {
+        InProcessSsctl.Result result = simulate(options, command);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        JsonNode policies = new ObjectMapper().readTree(result.out()).get("policies");
+        assertThat(policies).hasSize(2);
+        assertThat(policies.get(1).get("name").asText()).isEqualTo(name);
+        policies.forEach(row -> ((ObjectNode) row).remove(List.of("name", "backfill", "decisionMicros")));
+        return List.of(policies.get(0), policies.get(1));
+    }
+
+    private Path write(String name, String header, int count, IntFunction<String> line) throws IOException {
+        return Files.writeString(
+                directory.resolve(name),
+                IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n", header + "\n", "\n")));
+    }
+
+    private Path gpuJobs() throws IOException {
+        return write(
+                "jobs.csv",
+                "num_gpu,submit_time,duration",
+                60,
+                job -> (1 + job * 7 % 12) + "," + job / 2 * 40_000 + "," + (1 + job * 5 % 9) * 20_000);
+    }
+
+    @Test
+    void theManualBeginsWithTheExample() throws IOException {
+        String example = Files.readString(Repository.file("conf/examples/scheduler/best_fit.py"));
+        assertThat(example.lines()).hasSizeLessThan(50);
+        assertThat(Files.readString(Repository.file("docs/use/embedding.md"))).contains("```python\n" + example + "```");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    @Tag("scheduling")
+    void aStrictQueueGetsTheFiguresOfTheBuiltInOne(Library library) throws Exception {
+        Path swf = write("jobs.swf", "; MaxProcs: 100", 60, job -> {
+            int processors = 1 + job * 37 % 90;
+            return (job + 1) + " " + job / 2 * 50 + " 0 " + (10 + job * 13 % 70) + " " + processors + " -1 -1 "
+                    + processors + " 100 -1 1 " + job % 3 + " 1 -1 -1 -1 -1 -1";
+        });
+        for (String workload : List.of("swf:" + swf + " --events each", "philly:" + gpuJobs() + " --procs 20")) {
+            List<JsonNode> rows = rows("--policy fcfs --backfill none --workload " + workload, library.fifo(), "fifo");
+            assertThat(rows.get(0).get("waitSeconds").asDouble()).isPositive();
+            assertThat(rows.get(1)).isEqualTo(rows.get(0));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "CURRENT_PYTHON"})
+    @Tag("scheduling")
+    void theBuiltInPlacerKeepsGangsInOneDomain(Library library) throws Exception {
+        Path nodes = write("nodes.yaml", "nodes:", 4, node -> """
+                - name: n%d
+                  spec: {domains: [{level: rack, name: r%d}], devices: [%s]}""".formatted(
+                        node,
+                        node % 2,
+                        IntStream.range(0, 8)
+                                .mapToObj(ordinal -> "{ordinal: " + ordinal + ", kind: GPU}")
+                                .collect(Collectors.joining(", "))));
+        JsonNode row = rows(
+                        "--workload philly:" + gpuJobs() + " --cluster nodes:" + nodes + " --pack rack --required",
+                        library.bestFit(),
+                        "best-fit")
+                .get(1);
+        assertThat(row.get("jobs").asInt()).isEqualTo(60);
+        assertThat(row.get("gangs").asInt()).isEqualTo(55);
+        assertThat(row.get("gangsInOneDomain").asDouble()).isOne();
+    }
+
+    @Test
+    @Tag("scheduling")
+    void bothLanguagesPackPodsAlike() throws Exception {
+        Path nodes = write(
+                "nodes.csv",
+                "sn,cpu_milli,memory_mib,gpu,model",
+                12,
+                node -> "n" + node + "," + (16 + node % 3 * 16) * 1000 + ",65536," + (2 << node % 3) + ",M" + node % 2);
+        Path pods = write(
+                "pods.csv",
+                "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec",
+                70,
+                pod -> "p" + pod + "," + (500 + pod * 1_370 % 9_000) + "," + (1 + pod % 7) * 2_048 + ","
+                        + (pod % 3 == 0 ? 1 + pod % 2 + ",1000," : "1," + (100 + pod * 130 % 800) + ",")
+                        + (pod % 5 == 0 ? "M1" : ""));
+        String options = "--policy bestfit --seeds 1-1 --cluster openb:" + nodes + " --workload openb:" + pods;
+        JsonNode java = rows(options, Library.JAVA.bestFit(), "best-fit").get(1);
+        assertThat(java.get("placed").asInt()).isBetween(30, java.get("arrived").asInt() - 1);
+        assertThat(rows(options, Library.DEBIAN_PYTHON.bestFit(), "best-fit").get(1)).isEqualTo(java);
+    }
+
+    @Test
+    @Tag("scheduling")
+    void aSchedulerThatFailsEndsTheRun() throws Exception {
+        String options = "--procs 20 --workload philly:" + gpuJobs();
+        assertThat(simulate(options, List.of("sh", "-c", "exit 3")).err()).contains("exited with code 3 without connecting");
+        assertThat(simulate("--workload nextflow:none", List.of("true")).err()).contains("--scheduler: not for workloads");
+        assertThat(simulate(options, python("1 / 0")).err()).contains("exited with code 1 during the run");
+        InProcessSsctl.Result idle = simulate(options, python("None"));
+        assertThat(idle.err()).contains("left 60 jobs pending");
+        assertThat(idle.exitCode()).isNotZero();
+    }
+
+    private List<String> python(String body) throws IOException, InterruptedException {
+        Path file = Files.writeString(
+                directory.resolve("mine.py"), "from surestate.scheduler import run\nrun('mine', lambda round: " + body + ")\n");
+        return Library.DEBIAN_PYTHON.python(file.toString());
+    }
+
+    @Test
+    @Tag("scheduling")
+    void bestFitInPythonComesOutAsPublished() throws Exception {
+        Path nodes = DATA.resolve("openb/openb_node_list_gpu_node.csv");
+        Path pods = DATA.resolve("openb/openb_pod_list_default.csv");
+        assumeTrue(
+                Files.isReadable(nodes) && Files.isReadable(pods),
+                "skipped: no openb trace (expected: in the directory openb of -Dsurestate.data)");
+        List<JsonNode> rows = rows(
+                "--policy bestfit --seeds 42-51 --cluster openb:" + nodes + " --workload openb:" + pods,
+                Library.CURRENT_PYTHON.bestFit(),
+                "best-fit");
+        System.out.println(rows);
+        assertThat(rows.get(1).at("/allocationPercent/mean").asDouble()).isCloseTo(93.08, within(0.3));
+    }
+}
