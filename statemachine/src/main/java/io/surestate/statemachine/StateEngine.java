@@ -173,7 +173,7 @@ public final class StateEngine implements AutoCloseable {
      */
     public Supplier<Optional<SnapshotManifest>> beginCheckpoint(Path targetDirectory) {
         StateView view = published.view();
-        flush(view.state());
+        flush();
         StateStore.PendingCheckpoint files = store.beginCheckpoint(targetDirectory);
         SnapshotManifest head = SnapshotManifest.newBuilder()
                 .setTerm(view.term())
@@ -185,11 +185,11 @@ public final class StateEngine implements AutoCloseable {
         return () -> files.finish() ? Optional.of(head) : Optional.empty();
     }
 
-    private void flush(ClusterState state) {
+    private void flush() {
         Invariants.check(intact, "no checkpoint is made after a failure");
         intact = false;
         StoreBatch batch = new StoreBatch();
-        applier.flush(state, batch);
+        applier.flush(batch);
         store.write(batch);
         intact = true;
     }

@@ -19,15 +19,22 @@ public final class ChangeApplier {
     /** Bounds the delay that a checkpoint adds to the next entry. */
     private static final int DIRTY_ROWS_MAX = 32_768;
 
+    /** Most outcomes are acknowledged while they are among these, and are then written once, without their response. */
+    private static final int DIRTY_OUTCOMES_MAX = 4_096;
+
     private final Sha256 sha;
     private final LiveSums live;
     private final LiveRowWriter liveRows;
+    /** Apart from the other rows, which they would displace. */
+    private final LiveRowWriter outcomes;
+
     private HistorySums history;
 
     ChangeApplier(Sha256 sha, LiveSums live, HistorySums history) {
         this.sha = sha;
         this.live = live;
         this.liveRows = new LiveRowWriter(sha, live);
+        this.outcomes = new LiveRowWriter(sha, live);
         this.history = history;
     }
 
@@ -35,9 +42,7 @@ public final class ChangeApplier {
     public ByteString apply(ClusterState before, ClusterState after, List<Change> changes, StoreBatch batch) {
         TouchedRows touched = new TouchedRows(after.revision());
         changes.forEach(change -> change.accept(touched));
-        for (LiveRow row : touched.live()) {
-            liveRows.update(row, before, after, batch);
-        }
+        touched.live().forEach((row, value) -> writerOf(row).update(row, before, value.in(after), batch));
         writeHistory(touched.history(), after.revision(), batch);
         // The digest still covers deleted rows; deletions show in the cluster metadata.
         touched.deletedHistory().forEach(key -> batch.delete(Family.HISTORY, key));
@@ -51,15 +56,21 @@ public final class ChangeApplier {
 
     /** Ends a batch with the last applied log position. */
     public void finish(ClusterState last, StoreBatch batch) {
-        liveRows.writeBack(last, DIRTY_ROWS_MAX, batch);
+        liveRows.writeBack(DIRTY_ROWS_MAX, batch);
+        outcomes.writeBack(DIRTY_OUTCOMES_MAX, batch);
         ByteBuffer mark =
                 ByteBuffer.allocate(2 * Long.BYTES).putLong(last.term()).putLong(last.revision());
         batch.put(Family.META, StateRows.APPLIED, ByteString.copyFrom(mark.flip()));
     }
 
-    /** Adds the live rows that are not written yet; {@code last} is the state of the last {@link #finish}. */
-    public void flush(ClusterState last, StoreBatch batch) {
-        liveRows.writeBack(last, 0, batch);
+    /** Adds the live rows that are not written yet. */
+    public void flush(StoreBatch batch) {
+        liveRows.writeBack(0, batch);
+        outcomes.writeBack(0, batch);
+    }
+
+    private LiveRowWriter writerOf(LiveRow row) {
+        return row instanceof LiveRow.OutcomeRow ? outcomes : liveRows;
     }
 
     ByteString digest() {

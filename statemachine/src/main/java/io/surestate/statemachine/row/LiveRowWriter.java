@@ -15,18 +15,13 @@ import java.util.Optional;
  * row that changes often the store gets the last version; of a short-lived one, nothing. Apply thread only.
  */
 final class LiveRowWriter {
-    /** A row whose newest version is only in the state. */
-    private static final class Dirty {
-        /** Whether the store has an earlier version. */
-        private final boolean stored;
-        /** Saves encoding and hashing this version again when it is replaced. */
-        private Sum sum;
-
-        Dirty(boolean stored, Sum sum) {
-            this.stored = stored;
-            this.sum = sum;
-        }
-    }
+    /**
+     * A row whose newest version is only in the state.
+     *
+     * @param stored whether the store has an earlier version
+     * @param sum saves encoding and hashing this version again when it is replaced
+     */
+    private record Dirty(ByteString key, boolean stored, MessageLite value, Sum sum) {}
 
     private final Map<LiveRow, Dirty> dirty = new LinkedHashMap<>();
     private final Sha256 sha;
@@ -37,44 +32,39 @@ final class LiveRowWriter {
         this.sums = sums;
     }
 
-    /** Records that an entry may have changed the row. */
-    void update(LiveRow row, ClusterState before, ClusterState after, StoreBatch batch) {
-        ByteString key = row.key();
+    /**
+     * Records that an entry may have changed the row.
+     *
+     * @param now empty if the row is gone
+     */
+    void update(LiveRow row, ClusterState before, Optional<? extends MessageLite> now, StoreBatch batch) {
         Dirty known = dirty.get(row);
-        Dirty old = known != null ? known : asStored(key, row.in(before));
-        Sum replaced = old.sum;
-        Optional<? extends MessageLite> now = row.in(after);
-        if (now.isEmpty()) {
-            old.sum = Sum.ZERO;
+        ByteString key = known != null ? known.key : row.key();
+        Optional<? extends MessageLite> clean = known != null ? Optional.empty() : row.in(before);
+        boolean stored = known != null ? known.stored : clean.isPresent();
+        Sum replaced = known != null ? known.sum : sumOf(key, clean);
+        Sum sum = sumOf(key, now);
+        if (now.isPresent()) {
+            dirty.put(row, new Dirty(key, stored, now.get(), sum));
+        } else {
             dirty.remove(row);
-            if (old.stored) {
+            if (stored) {
                 batch.delete(Family.LIVE, key);
             }
-        } else {
-            ByteString value = now.get().toByteString();
-            old.sum = sha.rowSum(key, value);
-            if (row instanceof LiveRow.OutcomeRow) {
-                // Outcomes hardly ever change and live for minutes, so they would only displace other rows.
-                batch.put(Family.LIVE, key, value, now.get()::toByteString);
-            } else if (known == null) {
-                dirty.put(row, old);
-            }
         }
-        sums.add(key, old.sum.minus(replaced));
+        sums.add(key, sum.minus(replaced));
     }
 
-    private Dirty asStored(ByteString key, Optional<? extends MessageLite> value) {
-        return value.isPresent()
-                ? new Dirty(true, sha.rowSum(key, value.get().toByteString()))
-                : new Dirty(false, Sum.ZERO);
+    private Sum sumOf(ByteString key, Optional<? extends MessageLite> value) {
+        return value.isPresent() ? sha.rowSum(key, value.get().toByteString()) : Sum.ZERO;
     }
 
     /** Writes the rows that have been dirty longest, until at most so many are left. */
-    void writeBack(ClusterState state, int dirtyRowsMax, StoreBatch batch) {
-        Iterator<LiveRow> oldest = dirty.keySet().iterator();
+    void writeBack(int dirtyRowsMax, StoreBatch batch) {
+        Iterator<Dirty> oldest = dirty.values().iterator();
         while (dirty.size() > dirtyRowsMax) {
-            LiveRow row = oldest.next();
-            batch.put(Family.LIVE, row.key(), row.in(state).orElseThrow()::toByteString);
+            Dirty row = oldest.next();
+            batch.put(Family.LIVE, row.key, row.value::toByteString);
             oldest.remove();
         }
     }

@@ -1,5 +1,7 @@
 package io.surestate.statemachine.row;
 
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.surestate.api.v1.Allocation;
@@ -11,15 +13,20 @@ import io.surestate.statemachine.state.Ids;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+
 import java.util.function.Supplier;
 
 /** Which rows the changes of one entry touch: live rows by name, history rows with what is written. Not thread-safe. */
 final class TouchedRows implements Change.Visitor<Integer> {
-    private final Set<LiveRow> live = new LinkedHashSet<>();
+    private static final Value GONE = after -> Optional.empty();
+
+
+    /** With the last value where its change has it, which saves looking it up in the state. */
+    private final Map<LiveRow, Value> live = new LinkedHashMap<>();
+
     private final Map<ByteString, Supplier<ByteString>> history = new LinkedHashMap<>();
     private final List<ByteString> deletedHistory = new ArrayList<>();
     private final long revision;
@@ -30,8 +37,13 @@ final class TouchedRows implements Change.Visitor<Integer> {
         this.revision = revision;
     }
 
-    Set<LiveRow> live() {
-        return Collections.unmodifiableSet(live);
+    /** Finds the value of a row in the state after the entry; empty = the row is gone. */
+    interface Value {
+        Optional<? extends MessageLite> in(ClusterState after);
+    }
+
+    Map<LiveRow, Value> live() {
+        return Collections.unmodifiableMap(live);
     }
 
     Map<ByteString, Supplier<ByteString>> history() {
@@ -111,7 +123,7 @@ final class TouchedRows implements Change.Visitor<Integer> {
         if (allocation.getEpoch() == revision) {
             listAllocation(allocation);
         }
-        return touchAllocation(allocation);
+        return touchAllocation(allocation, after -> Optional.of(allocation));
     }
 
     /** Adds the index rows of a new allocation. */
@@ -125,7 +137,7 @@ final class TouchedRows implements Change.Visitor<Integer> {
 
     @Override
     public Integer allocationRemoved(Change.AllocationRemoved change) {
-        return touchAllocation(change.allocation());
+        return touchAllocation(change.allocation(), GONE);
     }
 
     @Override
@@ -150,16 +162,20 @@ final class TouchedRows implements Change.Visitor<Integer> {
 
     @Override
     public Integer outcome(Change.OutcomePut change) {
-        return touch(new LiveRow.OutcomeRow(change.outcome().getKey()));
+        return touch(new LiveRow.OutcomeRow(change.outcome().getKey()), after -> Optional.of(change.outcome()));
     }
 
     @Override
     public Integer outcomeRemoved(Change.OutcomeRemoved change) {
-        return touch(new LiveRow.OutcomeRow(change.key()));
+        return touch(new LiveRow.OutcomeRow(change.key()), GONE);
     }
 
     private int touch(LiveRow row) {
-        live.add(row);
+        return touch(row, row::in);
+    }
+
+    private int touch(LiveRow row, Value value) {
+        live.put(row, value);
         return 1;
     }
 
@@ -167,11 +183,11 @@ final class TouchedRows implements Change.Visitor<Integer> {
         return touch(new LiveRow.TaskRow(task.getJobUid(), task.getGroup(), task.getIndex()));
     }
 
-    private int touchAllocation(Allocation allocation) {
+    private int touchAllocation(Allocation allocation, Value value) {
         history.put(
                 HistoryRows.allocation(allocation.getId(), revision, allocationChanges++),
                 encoder(revision, allocation));
-        return touch(new LiveRow.AllocationRow(allocation.getNode(), allocation.getId()));
+        return touch(new LiveRow.AllocationRow(allocation.getNode(), allocation.getId()), value);
     }
 
     private int archive(Task task) {

@@ -90,7 +90,11 @@ record AllocationIndex(TreePSet<Entry> entries) {
     }
 
     AllocationIndex with(Allocation added) {
-        return new AllocationIndex(entries.plusAll(entries(added)));
+        TreePSet<Entry> more = entries;
+        for (String owner : keys(added)) {
+            more = more.plus(new Entry(owner, added.getNode(), added.getId()));
+        }
+        return new AllocationIndex(more);
     }
 
     /** Reindexes a changed allocation. */
@@ -100,15 +104,11 @@ record AllocationIndex(TreePSet<Entry> entries) {
 
     /** @param live its current version in the ledger */
     AllocationIndex without(Allocation live) {
-        return new AllocationIndex(entries.minusAll(entries(live)));
-    }
-
-    private static List<Entry> entries(Allocation allocation) {
-        List<Entry> entries = new ArrayList<>();
-        for (String owner : keys(allocation)) {
-            entries.add(new Entry(owner, allocation.getNode(), allocation.getId()));
+        TreePSet<Entry> fewer = entries;
+        for (String owner : keys(live)) {
+            fewer = fewer.minus(new Entry(owner, live.getNode(), live.getId()));
         }
-        return entries;
+        return new AllocationIndex(fewer);
     }
 
     Collection<Entry> of(String owner) {

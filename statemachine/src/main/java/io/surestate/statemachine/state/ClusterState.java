@@ -1,5 +1,7 @@
 package io.surestate.statemachine.state;
 
+import java.util.Collections;
+import java.util.ArrayList;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
@@ -195,6 +197,11 @@ public final class ClusterState {
         return nodes.probation().stream().map(name -> node(name).orElseThrow()).toList();
     }
 
+    /** Names of the nodes that have quarantined devices. */
+    public SortedSet<String> nodesWithQuarantines() {
+        return nodes.quarantines();
+    }
+
     /** Nodes with a greater name than the given one, by name. */
     public Collection<NodeEntry> nodesAfter(String name) {
         return nodes.byName().tailMap(name, false).values();
@@ -236,9 +243,15 @@ public final class ClusterState {
     }
 
     private List<Allocation> owned(String owner) {
-        return nodes.byOwner().of(owner).stream()
-                .map(entry -> allocation(entry.node(), entry.id()).orElseThrow())
-                .toList();
+        List<Allocation> owned = new ArrayList<>();
+        NodeEntry node = null;
+        for (AllocationIndex.Entry entry : nodes.byOwner().of(owner)) {
+            if (node == null || !node.node().getName().equals(entry.node())) {
+                node = node(entry.node()).orElseThrow();
+            }
+            owned.add(node.allocation(entry.id()).orElseThrow());
+        }
+        return Collections.unmodifiableList(owned);
     }
 
     /** An active or recently ended hold. */

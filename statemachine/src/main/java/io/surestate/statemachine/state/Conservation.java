@@ -88,6 +88,8 @@ public final class Conservation {
         expect(found, node.cordoned() == state.cordonedNodes().contains(node), "index of cordoned nodes, " + name);
         boolean probation = node.probationEndsMillis() != Long.MAX_VALUE;
         expect(found, probation == state.nodesOnProbation().contains(node), "index of probations, " + name);
+        boolean quarantines = node.node().getStatus().getQuarantinedCount() > 0;
+        expect(found, quarantines == state.nodesWithQuarantines().contains(name), "index of quarantines, " + name);
         for (Allocation allocation : node.allocations()) {
             expect(found, allocation.getNode().equals(name), "allocation " + allocation.getId() + " on " + name);
             expect(

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import java.util.TreeMap;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
@@ -247,17 +248,23 @@ public final class NodeEntry {
         Invariants.check(backed, "nomination %s gets what is free: %s", to.getId(), node.getName());
     }
 
-    /** As {@link #with(Allocation)}, for a stored allocation: the node may have shrunk since it was made. */
-    NodeEntry withLoaded(Allocation allocation) {
-        return with(allocation, tally.plus(allocation));
+    /** Adds stored allocations without a check: the node may have shrunk since they were made. */
+    NodeEntry withLoaded(List<Allocation> stored) {
+        TreeMap<String, Allocation> all = new TreeMap<>(allocations);
+        NodeTally sums = tally;
+        for (Allocation allocation : stored) {
+            all.put(allocation.getId(), allocation);
+            sums = sums.plus(allocation);
+        }
+        return new NodeEntry(node, TreePMap.fromSortedMap(all), capacity, sums, quarantine);
     }
 
     private NodeEntry with(Allocation allocation, NodeTally changed) {
         return new NodeEntry(node, allocations.plus(allocation.getId(), allocation), capacity, changed, quarantine);
     }
 
-    NodeEntry without(String id) {
-        Allocation gone = allocation(id).orElseThrow();
-        return new NodeEntry(node, allocations.minus(id), capacity, tally.minus(gone), quarantine);
+    /** Removes an allocation, given in the version that this node has. */
+    NodeEntry without(Allocation live) {
+        return new NodeEntry(node, allocations.minus(live.getId()), capacity, tally.minus(live), quarantine);
     }
 }

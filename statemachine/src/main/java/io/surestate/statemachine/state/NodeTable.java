@@ -13,6 +13,7 @@ import org.pcollections.TreePSet;
  *
  * @param cordoned names of the nodes that are cordoned
  * @param probation names of the nodes that have devices on probation
+ * @param quarantines names of the nodes that have quarantined devices
  * @param ofCluster totals and usage of cluster-wide resources
  * @param bytes estimated heap of the nodes, without their allocations
  */
@@ -21,6 +22,7 @@ record NodeTable(
         TreePMap<String, String> nameById,
         TreePSet<String> cordoned,
         TreePSet<String> probation,
+        TreePSet<String> quarantines,
         AllocationIndex byOwner,
         ConsumableTable ofCluster,
         int allocations,
@@ -28,6 +30,7 @@ record NodeTable(
     static final NodeTable EMPTY = new NodeTable(
             TreePMap.empty(),
             TreePMap.empty(),
+            TreePSet.empty(),
             TreePSet.empty(),
             TreePSet.empty(),
             AllocationIndex.EMPTY,
@@ -46,7 +49,7 @@ record NodeTable(
     /** @param consumables the cluster-wide totals */
     NodeTable counting(List<Countable> consumables) {
         ConsumableTable changed = ofCluster.counting(consumables);
-        return new NodeTable(byName, nameById, cordoned, probation, byOwner, changed, allocations, bytes);
+        return new NodeTable(byName, nameById, cordoned, probation, quarantines, byOwner, changed, allocations, bytes);
     }
 
     NodeTable with(Node node) {
@@ -59,6 +62,7 @@ record NodeTable(
                 named(renamed ? nameById.minus(oldId) : nameById, node),
                 with(cordoned, node.getName(), entry.cordoned()),
                 with(probation, node.getName(), entry.probationEndsMillis() != Long.MAX_VALUE),
+                with(quarantines, node.getName(), node.getStatus().getQuarantinedCount() > 0),
                 byOwner,
                 ofCluster,
                 allocations,
@@ -87,6 +91,7 @@ record NodeTable(
                 known ? nameById.minus(id) : nameById,
                 cordoned.minus(name),
                 probation.minus(name),
+                quarantines.minus(name),
                 byOwner,
                 ofCluster,
                 allocations,
@@ -101,22 +106,30 @@ record NodeTable(
                 nameById,
                 cordoned,
                 probation,
+                quarantines,
                 before.map(known -> byOwner.with(known, allocation)).orElseGet(() -> byOwner.with(allocation)),
                 before.map(ofCluster::minus).orElse(ofCluster).plus(allocation),
                 allocations + (before.isPresent() ? 0 : 1),
                 bytes);
     }
 
-    NodeTable withLoaded(Allocation allocation) {
-        NodeEntry entry = node(allocation.getNode()).orElseThrow();
+    /** Adds all stored allocations of one node. */
+    NodeTable withLoaded(String name, List<Allocation> stored) {
+        AllocationIndex index = byOwner;
+        ConsumableTable consumables = ofCluster;
+        for (Allocation allocation : stored) {
+            index = index.with(allocation);
+            consumables = consumables.plus(allocation);
+        }
         return new NodeTable(
-                byName.plus(allocation.getNode(), entry.withLoaded(allocation)),
+                byName.plus(name, node(name).orElseThrow().withLoaded(stored)),
                 nameById,
                 cordoned,
                 probation,
-                byOwner.with(allocation),
-                ofCluster.plus(allocation),
-                allocations + 1,
+                quarantines,
+                index,
+                consumables,
+                allocations + stored.size(),
                 bytes);
     }
 
@@ -124,10 +137,11 @@ record NodeTable(
         NodeEntry entry = node(allocation.getNode()).orElseThrow();
         Allocation live = entry.allocation(allocation.getId()).orElseThrow();
         return new NodeTable(
-                byName.plus(allocation.getNode(), entry.without(allocation.getId())),
+                byName.plus(allocation.getNode(), entry.without(live)),
                 nameById,
                 cordoned,
                 probation,
+                quarantines,
                 byOwner.without(live),
                 ofCluster.minus(live),
                 allocations - 1,

@@ -95,13 +95,22 @@ record RequestTable(
 
     RequestTable with(RequestOutcome outcome) {
         RequestKey key = outcome.getKey();
-        RequestTable rest = outcome(key).map(before -> without(key)).orElse(this);
         long size = HeapSize.of(outcome);
+        Count count = countOf(key).plus(outcome, 1, size);
+        TreePMap<RequestKey, RequestOutcome> more = byKey.plus(key, outcome);
+        Expiry expiry = new Expiry(outcome.getExpiresMillis(), key);
+        if (more.size() > byKey.size()) {
+            return new RequestTable(more, expiries.plus(expiry), perOwner.plus(Owner.of(key), count), bytes + size);
+        }
+        RequestOutcome before = outcome(key).orElseThrow();
+        long sizeBefore = HeapSize.of(before);
         return new RequestTable(
-                rest.byKey.plus(key, outcome),
-                rest.expiries.plus(new Expiry(outcome.getExpiresMillis(), key)),
-                rest.perOwner.plus(Owner.of(key), rest.countOf(key).plus(outcome, 1, size)),
-                rest.bytes + size);
+                more,
+                before.getExpiresMillis() == expiry.millis
+                        ? expiries
+                        : expiries.minus(new Expiry(before.getExpiresMillis(), key)).plus(expiry),
+                perOwner.plus(Owner.of(key), count.plus(before, -1, sizeBefore)),
+                bytes + size - sizeBefore);
     }
 
     RequestTable without(RequestKey key) {

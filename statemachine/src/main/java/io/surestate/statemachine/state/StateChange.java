@@ -74,7 +74,7 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     @Override
     public ClusterState allocationRemoved(Change.AllocationRemoved change) {
         Allocation gone = change.allocation();
-        boolean spare = state.allocation(gone.getNode(), gone.getId())
+        boolean spare = gone.hasTask() && state.allocation(gone.getNode(), gone.getId())
                 .filter(AllocationStates::isSpare)
                 .isPresent();
         return spares(gone, spare ? -1 : 0).with(state.nodeTable().without(gone));

@@ -1,5 +1,7 @@
 package io.surestate.statemachine.state;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Hold;
@@ -11,10 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Builds a state from stored entities, jobs before tasks and nodes before allocations. Used by one thread, once. */
+/** Builds a state from stored entities. Used by one thread, once. */
 public final class StateLoader {
     private final TreeMap<String, Job> jobs = new TreeMap<>();
     private final TreeMap<String, List<Task>> tasks = new TreeMap<>();
+    private final Map<String, List<Allocation>> allocations = new LinkedHashMap<>();
     private final TreeMap<String, Integer> spares = new TreeMap<>();
     private ClusterMeta meta = ClusterMeta.getDefaultInstance();
     private NodeTable nodes = NodeTable.EMPTY;
@@ -40,7 +43,7 @@ public final class StateLoader {
     }
 
     public void add(Allocation allocation) {
-        nodes = nodes.withLoaded(allocation);
+        allocations.computeIfAbsent(allocation.getNode(), node -> new ArrayList<>()).add(allocation);
         if (AllocationStates.isSpare(allocation)) {
             spares.merge(allocation.getTask().getJobUid(), 1, Integer::sum);
         }
@@ -59,6 +62,7 @@ public final class StateLoader {
     }
 
     public ClusterState build(long revision, long term) {
+        allocations.forEach((node, stored) -> nodes = nodes.withLoaded(node, stored));
         JobTable table = JobTable.EMPTY;
         for (Job job : jobs.values()) {
             table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))

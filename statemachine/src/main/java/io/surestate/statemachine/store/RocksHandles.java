@@ -1,5 +1,6 @@
 package io.surestate.statemachine.store;
 
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -43,6 +44,8 @@ final class RocksHandles implements AutoCloseable {
     private static final int FLUSHES_PER_COMPACTION = 12;
 
     private static final long HISTORY_FILE_BYTES = 16L << 20;
+    /** The table, and the start of a node's name or the high digits of an id. */
+    private static final int INSERT_HINT_BYTES = 14;
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -121,17 +124,21 @@ final class RocksHandles implements AutoCloseable {
         return RocksDB.open(options, directory, descriptors, handles);
     }
 
-    /** A key's first byte names its table, and most tables grow at their end, so an insert searches from the table's last one. */
+    /** Tables grow at their end, or at the end of each node's rows, so an insert searches from the last one with its prefix. */
     private static ColumnFamilyOptions withInsertHints() {
         // The Java binding has no setter for this option.
         Properties option = new Properties();
-        option.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix.1");
+        option.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix."+INSERT_HINT_BYTES);
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(option));
     }
 
-    /** A small first level keeps each compaction of flushed files small. */
+    /**
+     * A flushed file spans all tables, so it is rewritten once, into files of one table each. Most tables grow at their end: their files
+     * then overlap no older ones, and move down the levels without being rewritten. A small first level keeps the one rewrite small.
+     */
     private ColumnFamilyOptions forHistory(ColumnFamilyOptions common) {
         return owned(new ColumnFamilyOptions(common))
+                .setSstPartitionerFactory(owned(new SstPartitionerFixedPrefixFactory(1)))
                 .setMaxBytesForLevelBase(HISTORY_FILE_BYTES)
                 .setTargetFileSizeBase(HISTORY_FILE_BYTES);
     }

@@ -1,5 +1,7 @@
 package io.surestate.statemachine.store;
 
+import org.rocksdb.RocksDBException;
+import org.rocksdb.ColumnFamilyHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -37,6 +39,24 @@ class RocksStateStoreTest extends StateStoreContract {
         StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(directory.resolve("late"));
         store.close();
         assertThat(checkpoint.finish()).isFalse();
+    }
+
+    /** A file that spans two tables overlaps the newer rows of the first, and would be rewritten with them. */
+    @Test
+    void compactedHistoryHasOneTableInEachFile() throws RocksDBException {
+        NativeLibrary.load(directory);
+        try (RocksHandles handles = RocksHandles.at(directory.resolve("tables"))) {
+            ColumnFamilyHandle history = handles.family(Family.HISTORY);
+            for (byte row = 0; row < 3; row++) {
+                for (byte table = 1; table <= 4; table++) {
+                    handles.db().put(history, handles.withoutLog(), new byte[] {table, row}, new byte[1]);
+                }
+                handles.db().compactRange(history);
+            }
+            assertThat(handles.db().getLiveFilesMetaData())
+                    .hasSizeGreaterThanOrEqualTo(4)
+                    .allMatch(file -> file.smallestKey()[0] == file.largestKey()[0]);
+        }
     }
 
     @Test
