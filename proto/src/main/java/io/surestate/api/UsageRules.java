@@ -1,7 +1,7 @@
 package io.surestate.api;
 
 import io.surestate.api.v1.TaskUsage;
-import java.util.stream.LongStream;
+
 
 /** What servers accept as measured use. */
 public final class UsageRules {
@@ -14,17 +14,6 @@ public final class UsageRules {
     public static boolean isValid(TaskUsage usage) {
         return usage.getSerializedSize() <= BYTES_MAX
                 && usage.getDeviceUseMilli() <= WHOLE_MILLI
-                && LongStream.of(
-                                usage.getCpuMillis(),
-                                usage.getMeasuredMillis(),
-                                usage.getMemoryPeakBytes(),
-                                usage.getMemoryMeanBytes(),
-                                usage.getDeviceMeasuredMillis(),
-                                usage.getDeviceUseMilli(),
-                                usage.getDeviceMemoryPeakBytes(),
-                                usage.getEnergyJoules(),
-                                usage.getCpuEnergyJoules(),
-                                usage.getCpuThrottledMillis())
-                        .allMatch(figure -> figure >= 0);
+                && usage.getCpuMillis() >= 0 && usage.getMeasuredMillis() >= 0 && usage.getMemoryPeakBytes() >= 0 && usage.getMemoryMeanBytes() >= 0 && usage.getDeviceMeasuredMillis() >= 0 && usage.getDeviceUseMilli() >= 0 && usage.getDeviceMemoryPeakBytes() >= 0 && usage.getEnergyJoules() >= 0 && usage.getCpuEnergyJoules() >= 0 && usage.getCpuThrottledMillis() >= 0;
     }
 }

@@ -2,6 +2,8 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
+import java.util.Collections;
+import java.util.Iterator;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -187,7 +189,12 @@ final class UsageTracker {
     }
 
     private void followNodes(ClusterState next, long now) {
+        // Entries are immutable and in the order of their names, so most are passed over without a look at them.
+        Iterator<NodeEntry> followed = nodes.isEmpty() ? Collections.emptyIterator() : state.nodes().iterator();
         for (NodeEntry entry : next.nodes()) {
+            if (followed.hasNext() && followed.next().equals(entry)) {
+                continue;
+            }
             NodeEntry before = nodes.put(entry.node().getName(), entry);
             if (before == null) {
                 count(entry, 1);

@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.scheduling;
 
+import java.util.TreeSet;
+import java.util.Set;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
@@ -32,15 +34,12 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
     static List<MigrationCandidate> in(ClusterState state, TelemetryCache telemetry) {
         TreeMap<String, List<Allocation>> allocations = new TreeMap<>();
         TreeMap<String, Cause> causes = new TreeMap<>();
-        for (NodeEntry node : state.nodes()) {
+        Set<String> affected = new TreeSet<>(telemetry.underSeverePressure());
+        affected.addAll(state.nodesWithQuarantines());
+        state.cordonedNodes().stream().filter(NodeEntry::draining).forEach(node -> affected.add(node.node().getName()));
+        for (NodeEntry node : affected.stream().flatMap(name -> state.node(name).stream()).toList()) {
             Optional<String> severePressure =
                     telemetry.severePressure(node.node().getName());
-            boolean some = node.draining()
-                    || severePressure.isPresent()
-                    || node.node().getStatus().getQuarantinedCount() > 0;
-            if (!some) {
-                continue;
-            }
             for (Allocation allocation : node.allocations()) {
                 if (allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND) {
                     cause(state, node, severePressure, allocation).ifPresent(cause -> {

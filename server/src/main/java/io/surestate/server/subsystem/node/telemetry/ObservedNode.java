@@ -19,25 +19,24 @@ final class ObservedNode {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private TelemetryWindow window = new TelemetryWindow(Telemetry.getDefaultInstance());
-    private Telemetry last = Telemetry.getDefaultInstance();
+    private final EncodedSample last = new EncodedSample();
     /** Without its devices and memory bandwidth: what a decision keeps. */
     private Telemetry node = Telemetry.getDefaultInstance();
 
     private NodePressure nodePressure = NodePressure.NONE;
     private long heardNanos;
-    private Map<String, LiveUsage> usage = Map.of();
+    
     private Map<String, Long> caps = Map.of();
     private NodeImages images = NodeImages.getDefaultInstance();
 
     synchronized void heard(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
-        usage = tasks.stream()
-                .collect(Collectors.toMap(LiveUsage::getAllocationId, task -> task, (first, second) -> second));
+        
         if (!window.fits(telemetry)) {
             window = new TelemetryWindow(telemetry);
         }
         window.add(telemetry, nanos);
         nodePressure = nodePressure.after(telemetry);
-        last = telemetry;
+        last.replace(telemetry, tasks);
         node = telemetry.getDevicesCount() == 0 && !telemetry.hasMemoryBandwidthBytesPerSecond()
                 ? telemetry
                 : telemetry.toBuilder()
@@ -72,11 +71,11 @@ final class ObservedNode {
     synchronized Optional<LiveUsage> usage(String allocationId, long nanos) {
         return nanos - heardNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
                 ? Optional.empty()
-                : Optional.ofNullable(usage.get(allocationId));
+                : last.usage(allocationId);
     }
 
     synchronized Telemetry last() {
-        return last;
+        return last.telemetry();
     }
 
     synchronized Telemetry node() {
@@ -104,7 +103,7 @@ final class ObservedNode {
         return NodeTelemetry.newBuilder()
                 .setNode(node)
                 .setAgeMillis(Math.max(0, nanos - heardNanos) / NANOS_PER_MILLI)
-                .setLast(last)
+                .setLast(last.telemetry())
                 .setMean(window.mean(nanos))
                 .setMax(window.max(nanos))
                 .setStrain(nodePressure.level())

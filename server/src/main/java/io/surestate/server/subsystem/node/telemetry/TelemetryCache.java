@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import java.util.EnumMap;
 import io.surestate.api.v1.EnforcedCap;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
@@ -28,7 +29,11 @@ import java.util.stream.Stream;
  * any thread.
  */
 public final class TelemetryCache implements NodeSignals {
-    private final ConcurrentSkipListMap<String, ObservedNode> byNode = new ConcurrentSkipListMap<>();
+    private final Map<String, ObservedNode> byNode = new ConcurrentHashMap<>();
+    /** The same, for lists. */
+    private final ConcurrentSkipListMap<String, ObservedNode> inOrder = new ConcurrentSkipListMap<>();
+    /** By node: why it should be left. Only of those that should. */
+    private final Map<String, String> severePressure = new ConcurrentHashMap<>();
     /** By node; only of those that have any. */
     private final Map<String, List<StageWait>> waits = new ConcurrentHashMap<>();
 
@@ -58,16 +63,22 @@ public final class TelemetryCache implements NodeSignals {
 
     /** As above, with the use of all measured tasks of the node. */
     public void heard(String node, Telemetry telemetry, List<LiveUsage> usage) {
-        byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(telemetry, usage, monotonicNanos.getAsLong());
+        ObservedNode observed = observed(node);
+        observed.heard(telemetry, usage, monotonicNanos.getAsLong());
+        observed.severePressure().ifPresentOrElse(why -> severePressure.put(node, why), () -> severePressure.remove(node));
+    }
+
+    private ObservedNode observed(String node) {
+        return byNode.computeIfAbsent(node, first -> inOrder.computeIfAbsent(node, same -> new ObservedNode()));
     }
 
     public void imagesHeard(String node, NodeImages images) {
-        byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(images);
+        observed(node).heard(images);
     }
 
     /** Follows the telemetry of the same heartbeat. */
     public void capsHeard(String node, List<EnforcedCap> caps) {
-        byNode.computeIfAbsent(node, first -> new ObservedNode()).capsHeard(caps);
+        observed(node).capsHeard(caps);
     }
 
     /** The revision of a task's power cap that its agent enforces; empty = none, or not heard of lately. */
@@ -111,6 +122,8 @@ public final class TelemetryCache implements NodeSignals {
 
     public void forget() {
         byNode.clear();
+        inOrder.clear();
+        severePressure.clear();
         waits.clear();
         quiet.forget();
         probes.forget();
@@ -118,6 +131,8 @@ public final class TelemetryCache implements NodeSignals {
 
     public void forget(String node) {
         byNode.remove(node);
+        inOrder.remove(node);
+        severePressure.remove(node);
         quiet.forget(node);
         probes.forget(node);
         waits.remove(node);
@@ -131,7 +146,12 @@ public final class TelemetryCache implements NodeSignals {
 
     /** Why a node should be left, such as {@code 91 °C, at 40 % of its power limit}; empty = it need not. */
     public Optional<String> severePressure(String node) {
-        return Optional.ofNullable(byNode.get(node)).flatMap(ObservedNode::severePressure);
+        return Optional.ofNullable(severePressure.get(node));
+    }
+
+    /** The nodes that have a {@link #severePressure}. */
+    public Set<String> underSeverePressure() {
+        return Set.copyOf(severePressure.keySet());
     }
 
     /** The number of active pressure signals. */
@@ -164,7 +184,7 @@ public final class TelemetryCache implements NodeSignals {
     /** The next nodes by name. */
     public List<NodeTelemetry> after(String node, int most) {
         List<NodeTelemetry> reported = new ArrayList<>();
-        for (Map.Entry<String, ObservedNode> entry : byNode.tailMap(node, false).entrySet()) {
+        for (Map.Entry<String, ObservedNode> entry : inOrder.tailMap(node, false).entrySet()) {
             if (reported.size() == most) {
                 break;
             }
@@ -175,13 +195,17 @@ public final class TelemetryCache implements NodeSignals {
 
     /** Gauges of each node in the Prometheus text format; empty on a server that does not lead. */
     public String gauges() {
-        StringBuilder text = new StringBuilder();
-        for (NodeGauge gauge : NodeGauge.values()) {
-            if (!byNode.isEmpty()) {
-                gauge.describe(text);
+        Map<NodeGauge, StringBuilder> texts = new EnumMap<>(NodeGauge.class);
+        inOrder.forEach((node, observed) -> {
+            Telemetry last = observed.last();
+            for (NodeGauge gauge : NodeGauge.values()) {
+                StringBuilder text = texts.computeIfAbsent(gauge, first -> new StringBuilder());
+                if (text.isEmpty()) {
+                    gauge.describe(text);
+                }
+                gauge.write(text, node, last, observed.strain());
             }
-            byNode.forEach((node, observed) -> gauge.write(text, node, observed.last(), observed.strain()));
-        }
-        return text.toString();
+        });
+        return String.join("", texts.values());
     }
 }
