@@ -49,6 +49,12 @@ public final class SimulatedDriver implements TaskDriver {
                     .findFirst();
         }
 
+        boolean isUnchangedAt(long nowMillis) {
+            return report.getState() == TaskState.TASK_STATE_RUNNING
+                    && !desired.hasCheckpoint()
+                    && nowMillis < Math.min(stopMillis, startMillis + run.millis());
+        }
+
         KnownTask known() {
             return new KnownTask(desired, report);
         }
@@ -107,7 +113,11 @@ public final class SimulatedDriver implements TaskDriver {
     @Override
     public void poll(long nowMillis) {
         this.nowMillis = nowMillis;
-        tasks.values().stream().filter(task -> !task.known().ended()).forEach(task -> advance(task, nowMillis));
+        for (Virtual task : tasks.values()) {
+            if (!task.known().ended() && !task.isUnchangedAt(nowMillis)) {
+                advance(task, nowMillis);
+            }
+        }
     }
 
     private static void advance(Virtual task, long nowMillis) {

@@ -1,5 +1,6 @@
 package io.surestate.agent.stage;
 
+import java.util.Iterator;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
@@ -124,28 +125,41 @@ public final class TaskRunner {
     public void poll(long nowMillis) {
         driver.poll(nowMillis);
         stages.forEach(stage -> stage.poll(nowMillis));
-        if (staged.isEmpty()) {
+        List<KnownTask> launched = staged.isEmpty() ? List.of() : driver.tasks();
+        if (allRun(launched)) {
             return;
         }
-        NodeTasks now = new NodeTasks(actual());
+        NodeTasks now = new NodeTasks(actual(launched));
         staged.forEach((id, task) ->
                 now.get(id).filter(KnownTask::ended).ifPresent(ended -> task.release(ended, stages, now)));
     }
 
-    private Map<String, KnownTask> actual() {
+    /** Whether the driver has exactly the staged tasks and none has ended, as at most polls: the stages then change nothing. */
+    private boolean allRun(List<KnownTask> launched) {
+        Iterator<String> ids = staged.keySet().iterator();
+        for (KnownTask task : launched) {
+            if (!ids.hasNext() || !ids.next().equals(task.allocationId()) || task.ended()) {
+                return false;
+            }
+        }
+        return !ids.hasNext();
+    }
+
+    private Map<String, KnownTask> actual(List<KnownTask> launched) {
         Map<String, KnownTask> actual = new TreeMap<>();
-        driver.tasks().forEach(task -> actual.put(task.allocationId(), task));
+        launched.forEach(task -> actual.put(task.allocationId(), task));
         staged.forEach((id, task) -> actual.computeIfAbsent(id, unknown -> task.unlaunched()));
         return actual;
     }
 
     /** Every known task. Cancelled ones come last: the servers count one as a node loss, unless they have heard of its cause first. */
     public List<KnownTask> tasks() {
-        if (staged.isEmpty()) {
-            return driver.tasks();
+        List<KnownTask> launched = driver.tasks();
+        if (staged.isEmpty() || allRun(launched)) {
+            return launched;
         }
         List<KnownTask> tasks = new ArrayList<>();
-        actual().forEach((id, task) -> {
+        actual(launched).forEach((id, task) -> {
             StagedTask progress = staged.get(id);
             tasks.add(progress == null ? task : progress.reported(task));
         });
