@@ -1,5 +1,6 @@
 package io.surestate.client;
 
+import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -31,6 +32,7 @@ final class Channels implements AutoCloseable {
 
     private final EventLoopGroup eventLoop;
     private final Map<Endpoint, ManagedChannel> channels = new HashMap<>();
+    private final Map<Endpoint, CommandChannel> commandChannels = new HashMap<>();
     private final Credentials credentials;
     private final ClientClock clock;
     private long reloadedNanos;
@@ -59,6 +61,13 @@ final class Channels implements AutoCloseable {
         return channel;
     }
 
+    /** As {@link #to}, with the credentials' token, and with concurrent commands on one stream. */
+    synchronized Channel forCalls(Endpoint endpoint) {
+        ManagedChannel channel = to(endpoint);
+        return credentials.authenticate(
+                commandChannels.computeIfAbsent(endpoint, first -> new CommandChannel(channel, eventLoop.next())));
+    }
+
     /** Starts to connect, without waiting; true if the connection is ready already. */
     synchronized boolean connect(Endpoint endpoint) {
         return !closed && to(endpoint).getState(true) == ConnectivityState.READY;
@@ -78,6 +87,7 @@ final class Channels implements AutoCloseable {
         if (!presented.equals(store.certificate())) {
             presented = store.certificate();
             channels.values().forEach(ManagedChannel::enterIdle);
+            commandChannels.values().forEach(CommandChannel::retireStream);
         }
     }
 

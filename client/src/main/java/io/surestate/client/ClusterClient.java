@@ -1,5 +1,6 @@
 package io.surestate.client;
 
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.limits.ClientLimits;
@@ -16,6 +17,9 @@ import java.util.random.RandomGenerator;
  * for every error. Thread-safe.
  */
 public final class ClusterClient implements AutoCloseable {
+    /** With this option set to true, a stub on {@link #channel} makes a unary call for each command and uses no stream. */
+    public static final CallOptions.Key<Boolean> UNARY_ONLY = CallOptions.Key.createWithDefault("unary-only", false);
+
     private static final int UNAVAILABLE_ROUNDS_PER_DOUBLING = 3;
 
     private final Endpoints endpoints;
@@ -133,10 +137,12 @@ public final class ClusterClient implements AutoCloseable {
         return endpoints;
     }
 
-    /** The connection to {@code endpoint}; callbacks run on the network thread and must not block. */
+    /**
+     * The connection to {@code endpoint}, for generated stubs. Like {@link #call}, it sends concurrent commands on one stream.
+     * Callbacks run on the network thread and must not block.
+     */
     public Channel channel(Endpoint endpoint) {
-        Channel channel = channels.to(endpoint);
-        return shared.map(calls -> calls.on(channel)).orElse(channel);
+        return shared.isPresent() ? shared.get().on(channels.to(endpoint)) : channels.forCalls(endpoint);
     }
 
     /** Whether a connection to the server that would get the next call is open. Opens none. */

@@ -1,5 +1,6 @@
 package io.surestate.client;
 
+import io.grpc.StatusRuntimeException;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
@@ -34,6 +35,26 @@ public final class ErrorDetails {
             }
         }
         return Optional.empty();
+    }
+
+    /** The failure of a unary call that the server refused so. */
+    static StatusRuntimeException toGrpc(ErrorDetail detail) {
+        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+                .setCode(ErrorCodes.grpcCode(detail.getCode()).value())
+                .setMessage(ErrorCodes.shortName(detail.getCode()) + ": " + detail.getMessage())
+                .addDetails(Any.pack(detail))
+                .build());
+    }
+
+    /** With one request id the servers give one answer, so a refusal of its content settles earlier doubt. */
+    static boolean settlesRequest(ErrorDetail detail) {
+        ErrorCode code = detail.getCode();
+        return !detail.getRetryable()
+                && code != ErrorCode.ERROR_CODE_INTERNAL
+                && code != ErrorCode.ERROR_CODE_UNAUTHENTICATED
+                && code != ErrorCode.ERROR_CODE_PERMISSION_DENIED
+                && code != ErrorCode.ERROR_CODE_HISTORY_CHANGED
+                && code != ErrorCode.ERROR_CODE_REQUEST_EXPIRED;
     }
 
     /** An error detected by the client. */

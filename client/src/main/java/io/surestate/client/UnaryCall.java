@@ -212,7 +212,7 @@ final class UnaryCall<Q, R> {
     }
 
     private SurestateException failure(ErrorDetail detail, Endpoint last, StatusRuntimeException cause) {
-        boolean unknown = detail.getOutcomeUnknown() || (mayHaveTakenEffect && !settles(detail));
+        boolean unknown = detail.getOutcomeUnknown() || (mayHaveTakenEffect && !(kind.repeatable() && ErrorDetails.settlesRequest(detail)));
         // Prefer a server's error over a transport error, and either over a timeout.
         boolean bare = silent.contains(last);
         boolean earlier = bare && detail.getRetryable();
@@ -231,17 +231,5 @@ final class UnaryCall<Q, R> {
                         .build(),
                 kind.requestId(),
                 cause);
-    }
-
-    /** With one request id the servers give one answer, so a refusal of its content settles earlier doubt. */
-    private boolean settles(ErrorDetail detail) {
-        ErrorCode code = detail.getCode();
-        return kind.repeatable()
-                && !detail.getRetryable()
-                && code != ErrorCode.ERROR_CODE_INTERNAL
-                && code != ErrorCode.ERROR_CODE_UNAUTHENTICATED
-                && code != ErrorCode.ERROR_CODE_PERMISSION_DENIED
-                && code != ErrorCode.ERROR_CODE_HISTORY_CHANGED
-                && code != ErrorCode.ERROR_CODE_REQUEST_EXPIRED;
     }
 }

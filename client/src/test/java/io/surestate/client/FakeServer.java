@@ -1,5 +1,8 @@
 package io.surestate.client;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import io.grpc.BindableService;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -55,13 +58,15 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
     volatile Endpoint leader;
 
     volatile boolean silent;
+    final AtomicInteger unanswered = new AtomicInteger();
     volatile long timeMillis;
     private final Server server;
 
-    FakeServer() {
+    FakeServer(BindableService... more) {
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .addService(this)
+                    .addServices(Stream.of(more).map(BindableService::bindService).toList())
+.addService(this)
                     .addService(new Clock())
                     .addService(new Outcomes())
                     .intercept(new LeaderHeader())
@@ -120,7 +125,9 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
         ErrorDetail refusal = refusals.poll();
         if (refusal != null) {
             observer.onError(status(refusal));
-        } else if (!silent) {
+        } else if (silent) {
+            unanswered.incrementAndGet();
+        } else {
             observer.onNext(response);
             observer.onCompleted();
         }

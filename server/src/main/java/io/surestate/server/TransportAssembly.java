@@ -1,5 +1,8 @@
 package io.surestate.server;
 
+import io.surestate.server.transport.commands.CommandsService;
+import java.util.function.Function;
+import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -63,20 +66,23 @@ final class TransportAssembly implements AutoCloseable {
         Executor requests = server.threads().requests();
         RequestMetrics requestMetrics = new RequestMetrics(server.meters());
         // The last interceptor runs first. Access control needs parsed requests for the audit log.
+        Function<BindableService, ServerServiceDefinition> intercepted = service -> ServerInterceptors.intercept(
+                service,
+                new LeaderHeader(server.api().leader()),
+                new RestoreGuard(server.controllers().views()),
+                access.interceptor(),
+                requestMetrics);
         List<ServerServiceDefinition> services = Stream.concat(
                         subsystems.stream().flatMap(subsystem -> subsystem.services().stream()),
                         Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance()))
-                .map(service -> ServerInterceptors.intercept(
-                        service,
-                        new LeaderHeader(server.api().leader()),
-                        new RestoreGuard(server.controllers().views()),
-                        access.interceptor(),
-                        requestMetrics))
+                .map(intercepted)
                 .toList();
+        CommandsService commands = new CommandsService(
+                services, replication.core().commit()::together, server.threads().timers("surestate-results", 2));
         grpc = GrpcEndpoint.create(
                 address(String.valueOf(config.self().client())),
                 tls.map(secured -> TlsContexts.grpcServer(secured.clients())),
-                services,
+                Stream.concat(services.stream(), Stream.of(intercepted.apply(commands))).toList(),
                 requests,
                 new MessageMemoryLimit(messageBytes));
         List<OidcIssuer> issuers =

@@ -28,7 +28,8 @@ public enum Permission {
             Forecasts/GetForecast Regions/ListRegions Endpoints/ListEndpoints
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
-    OWN_REQUESTS("admin operator scheduler user member", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
+    /** Each command of a stream needs its own permission too. */
+    OWN_REQUESTS("admin operator scheduler user member", "Requests/GetOutcome Requests/AcknowledgeOutcomes Commands/StreamCommands"),
     JOBS(
             "admin user member",
             "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),

@@ -1,5 +1,6 @@
 package io.surestate.server.api;
 
+import java.util.function.Supplier;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -12,11 +13,32 @@ public final class RequestDeadline {
 
     private static final long WAY_BACK_MILLIS = 50;
 
+    private static final Context.Key<Deadline> OF_COMMAND = Context.key("surestate-command-deadline");
+
     private RequestDeadline() {}
+
+    /**
+     * Starts a command of a stream, which has a timeout of its own. Unlike a gRPC deadline, this needs no timer.
+     *
+     * @param timeoutMillis 0 or less = none
+     */
+    public static <T> T within(long timeoutMillis, Supplier<T> start) {
+        if (timeoutMillis <= 0) {
+            return start.get();
+        }
+        Context command = Context.current().withValue(OF_COMMAND, Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS));
+        Context previous = command.attach();
+        try {
+            return start.get();
+        } finally {
+            command.detach(previous);
+        }
+    }
 
     /** Reads the deadline of the call that this thread works on. */
     public static long remainingMillis() {
-        Deadline deadline = Context.current().getDeadline();
+        Deadline ofCommand = OF_COMMAND.get();
+        Deadline deadline = ofCommand != null ? ofCommand : Context.current().getDeadline();
         long ours = WAIT_MAX.toMillis();
         if (deadline == null) {
             return ours;

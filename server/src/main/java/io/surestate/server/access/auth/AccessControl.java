@@ -38,6 +38,9 @@ public final class AccessControl implements ServerInterceptor {
     private final TokenLookup tokens;
     private final Authenticator authenticator;
     private final PrincipalLimits limits;
+    /** Apart from the others, since a client opens these streams by itself, and must not lose a watch to one. */
+    private final PrincipalLimits commandStreams;
+
     private final AuditLog auditLog;
     private final Executor executor;
     private final boolean anonymousHealthChecks;
@@ -61,6 +64,7 @@ public final class AccessControl implements ServerInterceptor {
                 jobs::identify,
                 System::currentTimeMillis);
         this.limits = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
+        this.commandStreams = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
         this.auditLog = auditLog;
         this.executor = executor;
         this.anonymousHealthChecks = config.anonymousHealthChecks();
@@ -144,7 +148,7 @@ public final class AccessControl implements ServerInterceptor {
             throw refused;
         });
         Authorizer.requireRole(caller, permission, action);
-        return limits.admit(caller, stream);
+        return (stream && permission == Permission.OWN_REQUESTS ? commandStreams : limits).admit(caller, stream);
     }
 
     private static Refused refusal(Throwable failure) {
@@ -162,6 +166,7 @@ public final class AccessControl implements ServerInterceptor {
     /** Ends the streams of revoked and expired credentials. To be called several times a second. */
     public void poll() {
         limits.forgetIdle();
+        commandStreams.forgetIdle();
         streams.forEach((call, caller) -> {
             try {
                 authenticator.lapsed(caller).ifPresent(call::abort);

@@ -34,6 +34,9 @@ public final class GroupCommit {
     private final ClusterClock clock;
     private final Supplier<ClusterMeta> cluster;
     private final long pendingBytesMax;
+    /** Whether this thread is in {@link #together}. */
+    private final ThreadLocal<Boolean> collecting = ThreadLocal.withInitial(() -> false);
+
     private final Object lock = new Object();
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     /** In-flight count per request; bounded like the commands. */
@@ -83,8 +86,21 @@ public final class GroupCommit {
                 requests.merge(command.getRequest(), 1, Integer::sum);
             }
         }
-        proposeWhatWaits();
+        if (!collecting.get()) {
+            proposeWhatWaits();
+        }
         return mine.answer;
+    }
+
+    /** Proposes what this thread submits meanwhile at the end, so that the first command does not get an entry of its own. */
+    public void together(Runnable submissions) {
+        collecting.set(true);
+        try {
+            submissions.run();
+        } finally {
+            collecting.set(false);
+            proposeWhatWaits();
+        }
     }
 
     /** Whether a request was accepted and not answered yet. */

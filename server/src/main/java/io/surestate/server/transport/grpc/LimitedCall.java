@@ -1,5 +1,6 @@
 package io.surestate.server.transport.grpc;
 
+import io.surestate.api.limits.CommandStreamLimits;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -60,6 +61,12 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         InputStream request = arrived;
         try {
             request = arrived.markSupported() ? arrived : decompress(arrived);
+            if (isCommandStream() && request.available() > CommandStreamLimits.MESSAGE_BYTES_MAX) {
+                refuse(Refused.of(
+                        ErrorCode.ERROR_CODE_TOO_LARGE,
+                        "commands: " + request.available() + " bytes in one message (expected: at most "
+                                + CommandStreamLimits.MESSAGE_BYTES_MAX + "; send a large request as a unary call)"));
+            }
             if (!refused
                     && requests.counts(request.available())
                     && getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
@@ -79,6 +86,18 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             releaseArrived();
         }
         return request;
+    }
+
+    /** The service has taken the message. A stream of commands limits its unanswered ones itself, and goes on to the next. */
+    synchronized void handled() {
+        if (isCommandStream()) {
+            delivered = false;
+            releaseRequest();
+        }
+    }
+
+    private boolean isCommandStream() {
+        return !getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     /** The size of a compressed request shows only while it is read. gRPC throws beyond its limit for messages. */
@@ -112,7 +131,13 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 && READ.matcher(String.valueOf(getMethodDescriptor().getBareMethodName()))
                         .matches()) {
             sendCounted(message, bytes);
-        } else if (!refused) {
+        } else {
+            sendUncounted(message);
+        }
+    }
+
+    private synchronized void sendUncounted(R message) {
+        if (!refused) {
             super.sendMessage(message);
         }
     }

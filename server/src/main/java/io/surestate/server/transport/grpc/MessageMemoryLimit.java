@@ -1,5 +1,6 @@
 package io.surestate.server.transport.grpc;
 
+import io.surestate.api.v1.CommandsGrpc;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -44,7 +45,8 @@ public final class MessageMemoryLimit extends ServerStreamTracer.Factory impleme
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        if (!call.getMethodDescriptor().getType().clientSendsOneMessage()
+                && !CommandsGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
             // Agents' sessions and exec streams have flow control of their own.
             return next.startCall(call, headers);
         }
@@ -82,6 +84,7 @@ public final class MessageMemoryLimit extends ServerStreamTracer.Factory impleme
             if (!call.refused()) {
                 super.onMessage((Q) request);
             }
+            call.handled();
         }
 
         @Override
