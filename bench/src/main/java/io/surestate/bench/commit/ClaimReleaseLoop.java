@@ -15,21 +15,21 @@ import io.surestate.statemachine.state.Amounts;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A worker of a {@link ClosedLoop} that claims its devices in one command if all are free, and releases them in the next. */
 public final class ClaimReleaseLoop implements ClosedLoop.Worker {
     private static final AtomicLong CLAIMS = new AtomicLong();
 
-    private final LeaderTarget leader;
+    private final Sender sender;
     private final List<Placement> placements;
 
     /** The name of its allocations; empty = it has none. */
     private String claimed = "";
 
-    private ClaimReleaseLoop(LeaderTarget leader, List<Placement> placements) {
-        this.leader = leader;
+    private ClaimReleaseLoop(Sender sender, List<Placement> placements) {
+        this.sender = sender;
         this.placements = placements;
     }
 
@@ -40,11 +40,14 @@ public final class ClaimReleaseLoop implements ClosedLoop.Worker {
     }
 
     public static ClosedLoop atLeader(Api api, int devices) {
+        return atLeader(api, devices, CallStyle.STUBS);
+    }
+
+    public static ClosedLoop atLeader(Api api, int devices, CallStyle style) {
         LeaderTarget leader = LeaderTarget.of(api.client());
         List<Node> nodes = api.nodes().getNodesList();
         DeviceSlots slots = new DeviceSlots();
-        return new ClosedLoop(() -> new ClaimReleaseLoop(
-                leader,
+        return new ClosedLoop(() -> new ClaimReleaseLoop(new Sender(api.client(), leader, style),
                 slots.take(devices).stream()
                         .map(slot -> placement(nodes.get(slot.node()), slot.ordinal()))
                         .toList()));
@@ -71,26 +74,24 @@ public final class ClaimReleaseLoop implements ClosedLoop.Worker {
     private void claim(ClosedLoop.Completion completion) {
         claimed = "bench-claim-" + CLAIMS.incrementAndGet();
         CommitPlanRequest request = CommitPlanRequest.newBuilder()
-                .setHeader(leader.header(claimed + "-c"))
+                .setHeader(sender.header(claimed + "-c"))
                 .setPlan(Plan.newBuilder()
                         .setScheduler("bench")
                         .addGangs(GangPlacement.newBuilder().setName(claimed).addAllPlacements(placements)))
                 .build();
-        ledger().commitPlan(request, completion.observer(CommitPlanResponse::getCommitted));
+        sender.send(LedgerGrpc.getCommitPlanMethod(), request, completion.observer(CommitPlanResponse::getCommitted));
     }
 
     private void release(ClosedLoop.Completion completion) {
         ReleaseAllocationsRequest request = ReleaseAllocationsRequest.newBuilder()
-                .setHeader(leader.header(claimed + "-r"))
+                .setHeader(sender.header(claimed + "-r"))
                 .setName(claimed)
                 .build();
         claimed = "";
-        ledger().releaseAllocations(request, completion.observer(reply -> reply.getReleased() == placements.size()));
+        sender.send(LedgerGrpc.getReleaseAllocationsMethod(), request, completion.observer(reply -> reply.getReleased() == placements.size()));
     }
 
-    private LedgerGrpc.LedgerStub ledger() {
-        return LedgerGrpc.newStub(leader.channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
-    }
+    
 
     @Override
     public boolean canStop() {

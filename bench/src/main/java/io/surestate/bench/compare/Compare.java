@@ -1,5 +1,8 @@
 package io.surestate.bench.compare;
 
+import java.util.EnumMap;
+import java.util.Map;
+import io.surestate.bench.commit.CallStyle;
 import com.google.errorprone.annotations.FormatMethod;
 import io.surestate.bench.commit.ClaimReleaseLoop;
 import io.surestate.bench.commit.DeviceSlots;
@@ -79,6 +82,13 @@ public final class Compare implements Callable<Integer> {
                     "Load on Surestate before commits are measured, and again before scheduling is. Default: 150.")
     private int warmUpSeconds = 150;
 
+    @Option(
+            names = "--styles",
+            split = ",",
+            paramLabel = "STYLE",
+            description = "How commits use the Java client. Some of: STUBS, THREADS, UNARY. Default: all.")
+    private List<CallStyle> styles = List.of(CallStyle.values());
+
     private final List<String> rows =
             new ArrayList<>(List.of("| Measurement | Surestate | Peer | Ratio |", "|---|---|---|---|"));
 
@@ -141,29 +151,32 @@ public final class Compare implements Callable<Integer> {
     }
 
     private void commits(ProcessCluster cluster, Api api) throws IOException, InterruptedException {
-        warmUp(turn -> ownTurn(cluster, api, SHAPES.get(turn % SHAPES.size())));
+        warmUp(turn -> ownTurn(cluster, api, SHAPES.get(turn % SHAPES.size()), styles.get(turn % styles.size())));
         try (PeerProcesses processes = new PeerProcesses();
                 EtcdCluster etcd = EtcdCluster.start(processes, SERVERS)) {
             for (Shape shape : SHAPES) {
                 progress("warm-up, etcd", etcdTurn(processes, etcd, shape));
-                List<LedgerTurn> own = new ArrayList<>();
+                Map<CallStyle, List<LedgerTurn>> own = new EnumMap<>(CallStyle.class);
                 List<LedgerTurn> peer = new ArrayList<>();
                 for (int round = 0; round < rounds; round++) {
-                    own.add(progress("Surestate", ownTurn(cluster, api, shape)));
+                    for (CallStyle style : styles) {
+                        own.computeIfAbsent(style, first -> new ArrayList<>())
+                                .add(progress("Surestate, " + style, ownTurn(cluster, api, shape, style)));
+                    }
                     peer.add(progress("etcd", etcdTurn(processes, etcd, shape)));
                 }
-                row(
-                        "| Claims and releases/s, devices: %d, in flight: %d | %s | etcd: %s | %.2f |",
-                        shape.devices(), shape.inFlight(), summary(own), summary(peer), rate(own) / rate(peer));
+                own.forEach((style, turns) -> row(
+                        "| Claims and releases/s, devices: %d, in flight: %d, %s | %s | etcd: %s | %.2f |",
+                        shape.devices(), shape.inFlight(), style, summary(turns), summary(peer), rate(turns) / rate(peer)));
             }
         }
     }
 
-    private static LedgerTurn ownTurn(ProcessCluster cluster, Api api, Shape shape) throws InterruptedException {
+    private static LedgerTurn ownTurn(ProcessCluster cluster, Api api, Shape shape, CallStyle style) throws InterruptedException {
         List<ProcessHandle> servers =
                 IntStream.range(0, SERVERS).mapToObj(cluster::serverProcess).toList();
         return LedgerTurn.run(
-                ClaimReleaseLoop.atLeader(api, shape.devices()),
+                ClaimReleaseLoop.atLeader(api, shape.devices(), style),
                 shape.inFlight(),
                 servers,
                 BenchCluster.leaderIndex(api));
