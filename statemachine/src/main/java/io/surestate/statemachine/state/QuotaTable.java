@@ -9,9 +9,11 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Tenant;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
@@ -23,7 +25,7 @@ import org.pcollections.TreePSet;
  */
 public final class QuotaTable {
     static final QuotaTable DISABLED =
-            new QuotaTable(false, new QuotaMeter(List.of()), TreePMap.empty(), TreePSet.empty());
+            new QuotaTable(false, new QuotaMeter(List.of()), TreePMap.empty(), TreePMap.empty());
 
     private static final int ACCOUNT_HEAP_BYTES = 640;
 
@@ -33,15 +35,15 @@ public final class QuotaTable {
     /** By the keys below, and by {@link JobClasses.Scope#holder}; no zeros. */
     private final TreePMap<String, Quantities> accounts;
 
-    /** {@code PARENT/CHILD} for each tenant. Sums over the tree are not kept, since it may have a cycle in the middle of a command. */
-    private final TreePSet<String> edges;
+    /** Of each tenant that has any. Sums over the tree are not kept, since it may have a cycle in the middle of a command. */
+    private final TreePMap<String, TreePSet<String>> children;
 
     private QuotaTable(
-            boolean enabled, QuotaMeter meter, TreePMap<String, Quantities> accounts, TreePSet<String> edges) {
+            boolean enabled, QuotaMeter meter, TreePMap<String, Quantities> accounts, TreePMap<String, TreePSet<String>> children) {
         this.enabled = enabled;
         this.meter = meter;
         this.accounts = accounts;
-        this.edges = edges;
+        this.children = children;
     }
 
     private static String tenantKey(String tenant) {
@@ -54,10 +56,6 @@ public final class QuotaTable {
 
     private static String jobKey(String uid) {
         return "job/" + uid;
-    }
-
-    private static String edge(Tenant tenant) {
-        return tenant.getParent() + "/" + tenant.getName();
     }
 
     private static boolean isWanted(ClusterState state) {
@@ -88,12 +86,11 @@ public final class QuotaTable {
             holders(Optional.of(entry)).forEach(holder -> accounts.merge(holder, held, Quantities::plus));
         }
         accounts.values().removeIf(Quantities::isZero);
-        return new QuotaTable(
-                true,
-                meter,
-                TreePMap.fromSortedMap(accounts),
-                TreePSet.from(
-                        state.policy().tenants().stream().map(QuotaTable::edge).toList()));
+        QuotaTable table = new QuotaTable(true, meter, TreePMap.fromSortedMap(accounts), TreePMap.empty());
+        for (Tenant tenant : state.policy().tenants()) {
+            table = table.linked(tenant, true);
+        }
+        return table;
     }
 
     /** A task that is asked to stop no longer counts, as in the built-in scheduler. */
@@ -189,13 +186,15 @@ public final class QuotaTable {
     }
 
     private QuotaTable tenantChanged(String name, ClusterState before, ClusterState after) {
-        TreePSet<String> without =
-                before.policy().tenant(name).map(old -> edges.minus(edge(old))).orElse(edges);
-        return new QuotaTable(
-                enabled,
-                meter,
-                accounts,
-                after.policy().tenant(name).map(now -> without.plus(edge(now))).orElse(without));
+        QuotaTable without = before.policy().tenant(name).map(old -> linked(old, false)).orElse(this);
+        return after.policy().tenant(name).map(now -> without.linked(now, true)).orElse(without);
+    }
+
+    private QuotaTable linked(Tenant tenant, boolean isChild) {
+        String parent = tenant.getParent();
+        TreePSet<String> was = children.getOrDefault(parent, TreePSet.empty());
+        TreePSet<String> is = isChild ? was.plus(tenant.getName()) : was.minus(tenant.getName());
+        return new QuotaTable(enabled, meter, accounts, is.isEmpty() ? children.minus(parent) : children.plus(parent, is));
     }
 
     private QuotaTable charged(Allocation allocation, ClusterState state, int sign) {
@@ -216,7 +215,7 @@ public final class QuotaTable {
             Quantities sum = changed.getOrDefault(key, Quantities.ZERO).plus(amounts);
             changed = sum.isZero() ? changed.minus(key) : changed.plus(key, sum);
         }
-        return new QuotaTable(enabled, meter, changed, edges);
+        return new QuotaTable(enabled, meter, changed, children);
     }
 
     private Quantities account(String key) {
@@ -242,12 +241,16 @@ public final class QuotaTable {
 
     /** What the tenant and its descendants use, with the evicted named allocations that they have yet to release. */
     public Quantities ofSubtree(String tenant) {
-        Quantities sum = ofTenant(tenant).plus(account(evictedKey(tenant)));
-        // '0' follows '/'.
-        for (String edge : edges.subSet(tenant + "/", tenant + "0")) {
-            sum = sum.plus(ofSubtree(edge.substring(tenant.length() + 1)));
+        TreeMap<String, BigInteger> sum = new TreeMap<>();
+        addSubtree(tenant, sum);
+        return new Quantities(sum);
+    }
+
+    private void addSubtree(String tenant, Map<String, BigInteger> sum) {
+        for (Quantities used : List.of(ofTenant(tenant), account(evictedKey(tenant)))) {
+            used.amounts().forEach((resource, amount) -> sum.merge(resource, amount, BigInteger::add));
         }
-        return sum;
+        children.getOrDefault(tenant, TreePSet.empty()).forEach(child -> addSubtree(child, sum));
     }
 
     /** What a job uses, {@link ClassLimit#counted counted} with its tasks and itself. */
@@ -265,6 +268,6 @@ public final class QuotaTable {
     }
 
     boolean countsSameAs(QuotaTable other) {
-        return enabled == other.enabled && accounts.equals(other.accounts) && edges.equals(other.edges);
+        return enabled == other.enabled && accounts.equals(other.accounts) && children.equals(other.children);
     }
 }
