@@ -49,6 +49,13 @@ final class CancelDialog {
         return confirmed;
     }
 
+    /** As in Slurm, it is no failure to cancel a step of a job that has ended. */
+    void ended(StepId step) {
+        if (options.has("verbose")) {
+            say("error: Kill job error on job step id " + step + ": Job/step already completing or completed");
+        }
+    }
+
     void unknown(String id) {
         killError(id, "Invalid job id specified");
     }

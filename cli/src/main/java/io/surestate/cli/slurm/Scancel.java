@@ -139,11 +139,18 @@ final class Scancel extends SlurmCommand {
         StepLookup.prepare(context);
         Optional<Integer> signal =
                 options.get("signal").flatMap(Signals::number).filter(number -> number != KILL);
-        List<String> unknown = steps.stream()
-                .filter(step -> dialog.signals(step, signal))
-                .filter(step -> !new StepRequests(context, connection).signal(step, signal))
-                .map(StepId::toString)
-                .toList();
+        List<String> unknown = new ArrayList<>();
+        for (StepId step : steps) {
+            if (!dialog.signals(step, signal)) {
+                continue;
+            }
+            StepRequests.Result result = new StepRequests(context, connection).signal(step, signal);
+            if (result == StepRequests.Result.JOB_ENDED && signal.isEmpty()) {
+                dialog.ended(step);
+            } else if (result != StepRequests.Result.DELIVERED) {
+                unknown.add(step.toString());
+            }
+        }
         if (!unknown.isEmpty() && !options.has("quiet")) {
             throw JobSelection.invalidId(String.join(",", unknown));
         }

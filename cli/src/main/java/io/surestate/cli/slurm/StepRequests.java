@@ -16,6 +16,7 @@ import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.step.JobAllocation;
 import io.surestate.cli.slurm.step.StepNumbers;
 import io.surestate.client.ExecCall;
+import io.surestate.client.SurestateException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,8 +31,14 @@ final class StepRequests {
         this.connection = connection;
     }
 
-    /** Without a signal, it cancels the step. Returns whether the step was running. */
-    boolean signal(StepId id, Optional<Integer> signal) {
+    enum Result {
+        DELIVERED,
+        JOB_ENDED,
+        NOT_RUNNING
+    }
+
+    /** Without a signal, it cancels the step. */
+    Result signal(StepId id, Optional<Integer> signal) {
         return send(
                 id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
     }
@@ -49,7 +56,7 @@ final class StepRequests {
         long millis = Times.limitMillis("TimeLimit", settings.get(1).replaceFirst("^[^=]*=", ""));
         List<String> request = List.of("limit", Long.toString(millis / 1_000));
         if (id.isNumbered()) {
-            if (!send(id, request)) {
+            if (send(id, request) != Result.DELIVERED) {
                 throw JobSelection.invalidId(id.toString());
             }
             return;
@@ -69,39 +76,66 @@ final class StepRequests {
     }
 
     /** A job reaches its own steps with its own token, so its account needs no credentials. */
-    private boolean send(StepId id, List<String> request) {
+    private Result send(StepId id, List<String> request) {
         StepLookup.prepare(context);
         Optional<JobAllocation> inside = JobAllocation.find(context.environment())
                 .filter(job -> job.uidIfNamed(id.job()).isPresent());
         try (Session session = inside.map(job -> job.connect(connection)).orElseGet(connection::open)) {
-            ExecStart.Builder start = ExecStart.newBuilder();
-            if (inside.isPresent()) {
-                start.setTenant(context.environment().getOrDefault("SURESTATE_TENANT", ""))
-                        .setJob(inside.get().uidIfNamed(id.job()).orElseThrow())
-                        .setGroup("main");
-            } else {
-                Job job = new ClusterQueries(session, context)
-                        .find(id.job())
-                        .map(GetJobResponse::getJob)
-                        .orElse(null);
-                if (job == null || SlurmState.of(job) != SlurmState.RUNNING || JobSelection.isArray(job)) {
-                    return false;
-                }
-                start.setTenant(job.getTenant())
-                        .setJob(job.getUid())
-                        .setGroup(job.getSpec().getGroups(0).getName());
+            if (inside.isEmpty()) {
+                return sendFromOutside(session, id, request);
             }
-            start.setIndex(StepNumbers.nodeOf(Long.parseLong(id.step())))
-                    .addAllCommand(List.of(StepProtocol.CONTROL_PROGRAM, id.step()))
-                    .addAllCommand(request);
-            int code = exitCode(session, start.build());
-            // The end of the step may end the job, and this command with it.
-            if (code > 1 && code <= StepProtocol.SIGNAL_BASE) {
-                throw CliException.refused("step " + id
-                        + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)");
-            }
-            return code != 1;
+            ExecStart.Builder start = ExecStart.newBuilder()
+                    .setTenant(context.environment().getOrDefault("SURESTATE_TENANT", ""))
+                    .setJob(inside.get().uidIfNamed(id.job()).orElseThrow())
+                    .setGroup("main");
+            return deliver(session, start, id, request) ? Result.DELIVERED : Result.NOT_RUNNING;
         }
+    }
+
+    /** The job may end at any moment, so a failure is followed by another look at it. */
+    private Result sendFromOutside(Session session, StepId id, List<String> request) {
+        Optional<Job> job = find(session, id);
+        if (job.isEmpty() || SlurmState.of(job.get()) != SlurmState.RUNNING || JobSelection.isArray(job.get())) {
+            return undelivered(job);
+        }
+        ExecStart.Builder start = ExecStart.newBuilder()
+                .setTenant(job.get().getTenant())
+                .setJob(job.get().getUid())
+                .setGroup(job.get().getSpec().getGroups(0).getName());
+        try {
+            return deliver(session, start, id, request) ? Result.DELIVERED : undelivered(find(session, id));
+        } catch (SurestateException refused) {
+            if (undelivered(find(session, id)) == Result.JOB_ENDED) {
+                return Result.JOB_ENDED;
+            }
+            throw refused;
+        }
+    }
+
+    private Optional<Job> find(Session session, StepId id) {
+        return new ClusterQueries(session, context).find(id.job()).map(GetJobResponse::getJob);
+    }
+
+    private static Result undelivered(Optional<Job> job) {
+        return job.map(SlurmState::of)
+                        .filter(state -> state.isFinal() || state == SlurmState.COMPLETING)
+                        .isPresent()
+                ? Result.JOB_ENDED
+                : Result.NOT_RUNNING;
+    }
+
+    /** Returns whether the step was running. */
+    private static boolean deliver(Session session, ExecStart.Builder start, StepId id, List<String> request) {
+        start.setIndex(StepNumbers.nodeOf(Long.parseLong(id.step())))
+                .addAllCommand(List.of(StepProtocol.CONTROL_PROGRAM, id.step()))
+                .addAllCommand(request);
+        int code = exitCode(session, start.build());
+        // The end of the step may end the job, and this command with it.
+        if (code > 1 && code <= StepProtocol.SIGNAL_BASE) {
+            throw CliException.refused("step " + id
+                    + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)");
+        }
+        return code != 1;
     }
 
     private static int exitCode(Session session, ExecStart start) {

@@ -218,6 +218,15 @@ class SlurmCommandsTest {
     }
 
     @Test
+    void itIsNoFailureToCancelAStepOfAJobThatHasEnded() {
+        cluster.jobs.add(Samples.ended(JobPhase.JOB_PHASE_SUCCEEDED, ""));
+
+        assertThat(run("scancel 31.0").err()).isEmpty();
+        assertThat(run("scancel -v 31.0").err()).contains("31.0: Job/step already completing or completed");
+        assertThat(run("scancel -s USR1 31.0").err()).contains("31.0");
+    }
+
+    @Test
     void scancelsFiltersSpareOtherUsersJobs() {
         run("scancel -n count-up");
         run("scancel --user=");
