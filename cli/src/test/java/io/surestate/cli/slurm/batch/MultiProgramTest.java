@@ -21,6 +21,11 @@ class MultiProgramTest {
     }
 
     @Test
+    void aDoubleQuoteIsAnOrdinaryCharacterAsInSlurm() {
+        assertThat(new MultiProgram("f", "0 echo \"a b", List.of()).command(0)).containsExactly("echo", "\"a", "b");
+    }
+
+    @Test
     void theFileGivesTheNumberOfTasks() {
         SlurmOptions options = new SlurmOptions();
         new MultiProgram("f", "0 a\n1-4 b\n", List.of()).addTasksTo(options);
