@@ -3,7 +3,7 @@ package Step::Hooks;
 use strict;
 use warnings;
 use Step::Job qw(report);
-use Step::Process qw(exec_failure_code);
+use Step::Process qw(exec_failure exec_failure_code);
 
 use constant EPILOG_SECONDS_MAX => 5;
 
@@ -33,7 +33,7 @@ sub exec_hook {
     no warnings 'exec';
     exec {$program} $program;
     my $code = exec_failure_code();
-    report(error => "$kind: $program: $!");
+    report(error => "$kind: " . exec_failure($program));
     exit $code;
 }
 

@@ -6,7 +6,7 @@ use Step::Files qw(by_kind);
 use Step::Gpus qw(number_gpus);
 use Step::Job qw(decode_variables fail scripts_directory);
 use Step::Limits qw(set_limits);
-use Step::Process qw(exec_failure_code reset_signals);
+use Step::Process qw(exec_failure exec_failure_code reset_signals);
 use Step::Protocol qw(INPUT_FILE PLAN_FILE);
 
 my $DEVICES = qr/^(?:CUDA|NVIDIA|ROCR|ASCEND|ASCEND_RT)_VISIBLE_DEVICES$/;
@@ -150,7 +150,8 @@ sub exec_rank {
     exec { "./$words[0]" } @words if $!{ENOENT} && $words[0] !~ m{/};
     my $container = $self->{container};
     fail('image ' . $container->image . ": damaged: cannot read $words[0]") if $container && $!{EIO};
-    return fail("$words[0]: $!" . ($container ? ' in image ' . $container->image : ''), exec_failure_code());
+    my $code = exec_failure_code();
+    return fail(exec_failure($words[0]) . ($container ? ' in image ' . $container->image : ''), $code);
 }
 
 1;

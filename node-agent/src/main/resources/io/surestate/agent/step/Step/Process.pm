@@ -6,7 +6,7 @@ use Exporter qw(import);
 use Step::Protocol qw(NOT_FOUND SIGNAL_BASE);
 
 our @EXPORT_OK = qw(HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECONDS READ_BYTES WNOHANG
-    signal_of exit_code_of exec_failure_code pause read_input reset_signals);
+    signal_of exit_code_of exec_failure exec_failure_code pause read_input reset_signals);
 
 use constant { HUNG_UP => SIGNAL_BASE + 1, INTERRUPTED => SIGNAL_BASE + 2, KILLED => SIGNAL_BASE + 9, TERMINATED => SIGNAL_BASE + 15 };
 use constant { NOT_EXECUTABLE => 126, POLL_SECONDS => 0.1, READ_BYTES => 65536 };
@@ -28,6 +28,22 @@ sub exit_code_of {
 # Returns what a shell would exit with for the error in $!.
 sub exec_failure_code {
     return $!{ENOENT} ? NOT_FOUND : NOT_EXECUTABLE;
+}
+
+# Returns why a program could not be executed, for the error in $!. The kernel takes the carriage return
+# of a Windows line end as part of the interpreter's name, and then reports the script as missing.
+sub exec_failure {
+    my ($program) = @_;
+    my $error = "$program: $!";
+    return $error if !$!{ENOENT};
+    my ($path) = grep { -f } $program =~ m{/} ? $program : map { "$_/$program" } split(/:/, $ENV{PATH} // ''), '.';
+    return $error if !defined $path;
+    open my $script, '<', $path or return $error;
+    sysread $script, my $head, READ_BYTES;
+    close $script;
+    return ($head // '') =~ /\A\#![^\n]*\r/
+        ? "$program: has Windows line ends (expected: Unix line ends; dos2unix converts them)"
+        : $error;
 }
 
 # A signal ends the pause early.
