@@ -45,7 +45,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * stage makes a file that is meant to stay, and the readiness stage keeps nothing outside the process.
  */
 @Tag("agent")
-@Tag("smoke")
 class StageContractTest {
     private static final String DIGEST = "sha256:" + "0".repeat(64);
 
@@ -139,8 +138,19 @@ class StageContractTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"ATTACH", "SECRETS"})
+    @Tag("smoke")
+    void theNextAgentLeavesNoAttachmentOrSecretBehind(Point point) throws IOException {
+        killAndRecover(point);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"ATTACH", "SECRETS"})
     void theNextAgentLeavesNothingBehind(Point point) throws IOException {
+        killAndRecover(point);
+    }
+
+    private void killAndRecover(Point point) throws IOException {
         assumeTrue(
                 point != Point.IMAGE
                         || (Tools.find().privileged()
@@ -178,6 +188,7 @@ class StageContractTest {
     }
 
     @Test
+    @Tag("smoke")
     void everyStageIsKilledSomewhere() {
         program.start(config);
         await("hello", () -> !leader.hellos.isEmpty());

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.statistics.Statistics;
@@ -33,6 +34,7 @@ class QueuePropertiesTest {
     private static final String SEED = "20261226";
 
     /** While no job ends, no chain of preemptions leads back to its start, and preemption comes to an end. */
+    @Tag("scheduling")
     @Property(tries = 120, seed = SEED)
     void preemptionHasNoCycle(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
@@ -85,6 +87,7 @@ class QueuePropertiesTest {
                 .containsOnly(0L);
     }
 
+    @Tag("scheduling")
     @Property(tries = 10, seed = SEED)
     void aQueueWithoutReasonsMakesTheSamePlans(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
@@ -102,6 +105,7 @@ class QueuePropertiesTest {
     }
 
     /** The oldest job of a tenant, among jobs of its priority and without guarantees. */
+    @Tag("scheduling")
     @Property(tries = 30, seed = SEED)
     void aJobThatFitsTheEmptyClusterStartsWithinTheBound(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 3) int nodes) {

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -170,6 +171,7 @@ class ClassQueueTest {
     }
 
     /** Counts from the ledger, while jobs come, go and are preempted, and the queue is replaced as by a new leader. */
+    @Tag("slurm")
     @Property(tries = 25)
     void noLimitIsEverExceededAndEveryJobRuns(@ForAll long seed) {
         Random random = new Random(seed);

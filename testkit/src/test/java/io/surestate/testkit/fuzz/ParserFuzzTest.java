@@ -23,6 +23,8 @@ class ParserFuzzTest {
     private static final Path SEEDS = Path.of("src/test/resources/fuzz");
 
     @Test
+    @Tag("parsers")
+    @Tag("smoke")
     void everyParserAcceptsItsSeeds() throws IOException {
         Set<String> seeded = new TreeSet<>();
         for (Path seed : seeds()) {
@@ -34,7 +36,6 @@ class ParserFuzzTest {
     /** A fuzzer seldom finds what only length triggers, such as a regular expression that recurses. */
     @Test
     @Tag("parsers")
-    @Tag("smoke")
     void aWordAndItsSeparatorMayRepeatThousandsOfTimes() throws IOException {
         SoftAssertions softly = new SoftAssertions();
         for (Path seed : seeds()) {
