@@ -36,8 +36,8 @@ final class PlanText {
                     conflict.getGang(),
                     conflict.getPlacement() < 0 ? "" : conflict.getPlacement(),
                     conflict.getKind() == ConflictKind.UNRECOGNIZED
- ? conflict.getKindValue()
- : EnumNames.shortName(conflict.getKind().getValueDescriptor()),
+                            ? conflict.getKindValue()
+                            : EnumNames.shortName(conflict.getKind().getValueDescriptor()),
                     conflict.getNode(),
                     conflict.getWhat(),
                     conflict.getHolder(),

@@ -109,7 +109,9 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                 .row("Half-life:", Ages.length(settings.getHalfLifeMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
-.pair("Limits on external schedulers:", settings.getLimitExternalSchedulers() ? "on" : "")
+                                .pair(
+                                        "Limits on external schedulers:",
+                                        settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
     }

@@ -80,7 +80,7 @@ public final class ResourceApply extends ClusterCommand {
                                 || resource.getTenant().getPastUsageCount() > 0
                                 || resource.getQueuesettings().getUserFairShare()
                                 || resource.getQueuesettings().getStrictSlurm()
-|| resource.getQueuesettings().getLimitExternalSchedulers())
+                                || resource.getQueuesettings().getLimitExternalSchedulers())
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.MEMBERS) {
             throw CliException.refused(
                     "ILLEGAL_STATE: members, pastUsage, userFairShare, strictSlurm or limitExternalSchedulers, which older servers ignore (expected: a cluster at feature level "

@@ -34,7 +34,8 @@ final class Gauges {
         for (String text : texts) {
             selectors.add(MetricSelector.parse(text).orElseThrow(() -> new IOException("no metric " + text)));
         }
-        Set<String> missing = selectors.stream().map(MetricSelector::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> missing =
+                selectors.stream().map(MetricSelector::name).collect(Collectors.toCollection(TreeSet::new));
         double sum = 0;
         for (Iterator<String> lines = page.lines().iterator(); lines.hasNext(); ) {
             String line = lines.next().strip();
@@ -86,7 +87,9 @@ final class Gauges {
     private static Map<String, String> labels(String braced) {
         Map<String, String> labels = new HashMap<>();
         Matcher label = LABEL.matcher(braced);
-        for (int at = 1; at < braced.length() && label.region(at, braced.length() - 1).lookingAt(); at = label.end()) {
+        for (int at = 1;
+                at < braced.length() && label.region(at, braced.length() - 1).lookingAt();
+                at = label.end()) {
             labels.put(
                     Objects.requireNonNullElse(label.group(1), label.group(2)),
                     Objects.requireNonNullElse(label.group(3), ""));

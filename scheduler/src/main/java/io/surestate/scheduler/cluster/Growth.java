@@ -162,4 +162,3 @@ final class Growth {
                 AvoidedNodes.of(job, SuspectNodes.forGrowth(job)));
     }
 }
-

@@ -62,4 +62,3 @@ final class LimitedRequest {
         violatedAtRelease = tracker.releaseCount();
     }
 }
-

@@ -118,4 +118,3 @@ final class PendingJobs {
         return true;
     }
 }
-

@@ -40,17 +40,14 @@ final class PlacementFailures {
     RequestClass.Failure explain(PendingJobs.Entry entry, NodeScope scope, List<Window> closed, boolean behindHead) {
         Optional<DomainAccount.Shortage> shortage = scheduler.shortage(entry.gang(tracker), scope);
         String reason = reason(entry, scope, closed, shortage);
-        WaitReason code = lacksOnlyChannel(entry, scope)
-                .orElseGet(() -> waits
-                        .classify(
-                                entry, closed, behindHead, shortage));
+        WaitReason code =
+                lacksOnlyChannel(entry, scope).orElseGet(() -> waits.classify(entry, closed, behindHead, shortage));
         return new RequestClass.Failure(reason, code, Optional.empty(), behindHead);
     }
 
     private Optional<WaitReason> lacksOnlyChannel(PendingJobs.Entry entry, NodeScope scope) {
         return tracker.imex().filterFor(tracker.state(), entry.job()).flatMap(filter -> {
-            Optional<GangPlacement> placed =
-                    scheduler.take(entry.gang(tracker).smallest(), scope);
+            Optional<GangPlacement> placed = scheduler.take(entry.gang(tracker).smallest(), scope);
             scheduler.undo();
             return placed.stream()
                     .flatMap(gang -> gang.getPlacementsList().stream())
@@ -60,18 +57,15 @@ final class PlacementFailures {
         });
     }
 
-    private String reason(PendingJobs.Entry entry, NodeScope scope, List<Window> closed, Optional<DomainAccount.Shortage> shortage) {
+    private String reason(
+            PendingJobs.Entry entry, NodeScope scope, List<Window> closed, Optional<DomainAccount.Shortage> shortage) {
         PendingGang gang = entry.gang(tracker);
         if (gang.variants().isEmpty()) {
             return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
         }
         withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
         // The queue adds the backfill reservation, whose holder not every job of this class may know.
-        String filtered = NodeFilters.ofJob(
-                        closed,
-                        gang.avoided().excluded(),
-                        Optional.empty())
-                .stream()
+        String filtered = NodeFilters.ofJob(closed, gang.avoided().excluded(), Optional.empty()).stream()
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));

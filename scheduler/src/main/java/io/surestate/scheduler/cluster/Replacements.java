@@ -144,4 +144,3 @@ final class Replacements {
                 .allMatch(request -> request.getModel().isEmpty() || models.contains(request.getModel()));
     }
 }
-

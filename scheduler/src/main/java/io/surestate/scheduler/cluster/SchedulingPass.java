@@ -332,7 +332,8 @@ final class SchedulingPass implements Capacity, Reservation {
                 parts.explains()
                         ? violation
                                 .map(exceeded -> quotaFailure(exceeded, behindHead))
-                                .orElseGet(() -> failures.explain(entry, scope, closedTo(requests, JobFacts.limit(entry.job())), behindHead))
+                                .orElseGet(() -> failures.explain(
+                                        entry, scope, closedTo(requests, JobFacts.limit(entry.job())), behindHead))
                         : new RequestClass.Failure("", WaitReasons.NONE, violation, behindHead));
     }
 

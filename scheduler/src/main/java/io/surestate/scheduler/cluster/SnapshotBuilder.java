@@ -100,4 +100,3 @@ final class SnapshotBuilder {
                 entry.requests().excluded);
     }
 }
-

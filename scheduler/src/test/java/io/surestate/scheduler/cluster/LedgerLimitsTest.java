@@ -18,6 +18,7 @@ import io.surestate.log.v1.PutResources;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.QuotaAccounts;
@@ -28,7 +29,6 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.PendingJob;
-import io.surestate.scheduler.PlacementView.Reserved;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +101,8 @@ class LedgerLimitsTest {
     private static void put(TestCluster test, String text) {
         try {
             test.cluster.apply(Envelope.newBuilder()
-                    .setPutResources(PutResources.newBuilder().addResources(TextFormat.parse(text, ConfigResource.class))));
+                    .setPutResources(
+                            PutResources.newBuilder().addResources(TextFormat.parse(text, ConfigResource.class))));
         } catch (TextFormat.ParseException malformed) {
             throw new AssertionError(malformed);
         }
@@ -118,7 +119,9 @@ class LedgerLimitsTest {
         return cluster.apply(Envelope.newBuilder()
                         .setTenant(tenant)
                         .setCommitPlan(CommitPlan.newBuilder()
-                                .setPlan(Plan.newBuilder().setScheduler(Names.SCHEDULER_DEFAULT).addGangs(gang))))
+                                .setPlan(Plan.newBuilder()
+                                        .setScheduler(Names.SCHEDULER_DEFAULT)
+                                        .addGangs(gang))))
                 .getPlan()
                 .getConflictsList();
     }
@@ -131,13 +134,29 @@ class LedgerLimitsTest {
             String tenant = job.map(Job::getTenant).orElse("");
             Map<Boolean, List<Eviction>> own = gang.getEvictionsList().stream()
                     .collect(Collectors.partitioningBy(eviction -> test.state()
-                            .allocation(eviction.getAllocation().getNode(), eviction.getAllocation().getId())
-                            .filter(victim -> tenant.isEmpty() || victim.getTenant().equals(tenant))
+                            .allocation(
+                                    eviction.getAllocation().getNode(),
+                                    eviction.getAllocation().getId())
+                            .filter(victim ->
+                                    tenant.isEmpty() || victim.getTenant().equals(tenant))
                             .isPresent()));
             if (!own.get(false).isEmpty()) {
-                assertThat(commit(copy, "", GangPlacement.newBuilder().addAllEvictions(own.get(false)).build())).isEmpty();
+                assertThat(commit(
+                                copy,
+                                "",
+                                GangPlacement.newBuilder()
+                                        .addAllEvictions(own.get(false))
+                                        .build()))
+                        .isEmpty();
             }
-            assertThat(commit(copy, tenant, gang.toBuilder().clearEvictions().addAllEvictions(own.get(true)).build())).isEmpty();
+            assertThat(commit(
+                            copy,
+                            tenant,
+                            gang.toBuilder()
+                                    .clearEvictions()
+                                    .addAllEvictions(own.get(true))
+                                    .build()))
+                    .isEmpty();
             job.ifPresent(placed -> seen.add(
                     placed.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                             ? "grew"
@@ -179,7 +198,8 @@ class LedgerLimitsTest {
                 .violation(accounts, accounts.counted(tracker.measure(gang), gang.getPlacementsCount(), 1))
                 .ifPresent(violation -> kinds.add(violation.limit().isPresent() ? "CLASS_LIMIT" : "QUOTA"));
         if (tracker.calendar(now).closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job)).stream()
-                .anyMatch(window -> gang.getPlacementsList().stream().anyMatch(task -> window.hasNode(task.getNode())))) {
+                .anyMatch(
+                        window -> gang.getPlacementsList().stream().anyMatch(task -> window.hasNode(task.getNode())))) {
             kinds.add("RESERVATION");
         }
         return kinds;

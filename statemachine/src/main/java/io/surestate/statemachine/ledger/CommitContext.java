@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param limits empty = quotas, class limits and reservations are not checked
  */
 record CommitContext(Caller caller, String scheduler, String firstOwnId, String hold, Optional<ExternalLimits> limits) {
-    static CommitContext of(StateTransaction txn, Caller caller, String scheduler, String hold, Optional<ExternalLimits> limits) {
+    static CommitContext of(
+            StateTransaction txn, Caller caller, String scheduler, String hold, Optional<ExternalLimits> limits) {
         return new CommitContext(caller, scheduler, Ids.of(txn.index(), txn.nextOrdinal()), hold, limits);
     }
 

@@ -13,6 +13,14 @@ public final class CommitPlanHandler {
         Plan plan = command.getPlan();
         return PlanCommit.refusal(txn, plan)
                 .orElseGet(() -> Outcomes.plan(PlanCommit.commit(
-                        txn, plan, plan.getMode(), CommitContext.of(txn, caller, plan.getScheduler(), "", ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0)))));
+                        txn,
+                        plan,
+                        plan.getMode(),
+                        CommitContext.of(
+                                txn,
+                                caller,
+                                plan.getScheduler(),
+                                "",
+                                ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0)))));
     }
 }

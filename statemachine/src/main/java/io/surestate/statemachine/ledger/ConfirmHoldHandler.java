@@ -43,7 +43,8 @@ public final class ConfirmHoldHandler {
             return Holds.over(txn, Holds.expire(txn, hold));
         }
         List<Allocation> held = txn.state().heldBy(hold.getId());
-        List<PlanConflict> conflicts = conflicts(txn, caller, hold, held, ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0));
+        List<PlanConflict> conflicts =
+                conflicts(txn, caller, hold, held, ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0));
         if (!conflicts.isEmpty()) {
             return Outcomes.plan(PlanResult.newBuilder()
                     .setRevision(txn.index())
@@ -80,7 +81,8 @@ public final class ConfirmHoldHandler {
                 : allocation.getTask().getJobUid().equals(gang.getJobUid());
     }
 
-    private static List<PlanConflict> conflicts(StateTransaction txn, Caller caller, Hold hold, List<Allocation> held, Optional<ExternalLimits> limits) {
+    private static List<PlanConflict> conflicts(
+            StateTransaction txn, Caller caller, Hold hold, List<Allocation> held, Optional<ExternalLimits> limits) {
         List<PlanConflict> found = new ArrayList<>();
         for (int i = 0; i < hold.getGangsCount(); i++) {
             HeldGang gang = hold.getGangs(i);

@@ -93,7 +93,12 @@ public final class HoldPlanHandler {
                 branch,
                 plan,
                 PlanMode.PLAN_MODE_ALL_OR_NOTHING,
-                CommitContext.of(branch, caller, plan.getScheduler(), id, ExternalLimits.of(txn, caller, command.getWindowStartsList(), command.getTtlMillis())));
+                CommitContext.of(
+                        branch,
+                        caller,
+                        plan.getScheduler(),
+                        id,
+                        ExternalLimits.of(txn, caller, command.getWindowStartsList(), command.getTtlMillis())));
         if (result.getConflictsCount() > 0) {
             return Outcomes.plan(result);
         }

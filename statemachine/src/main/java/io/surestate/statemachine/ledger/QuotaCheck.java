@@ -66,7 +66,9 @@ final class QuotaCheck {
     private static List<Account> classAccounts(ClusterState state, Job job) {
         List<Account> accounts = new ArrayList<>();
         for (String name : JobClasses.of(job.getSpec())) {
-            JobClass rules = state.resources().of(KindCase.JOBCLASS, JobClass.class).getOrDefault(name, JobClass.getDefaultInstance());
+            JobClass rules = state.resources()
+                    .of(KindCase.JOBCLASS, JobClass.class)
+                    .getOrDefault(name, JobClass.getDefaultInstance());
             for (JobClasses.Scope scope : JobClasses.Scope.values()) {
                 String holder = scope.holder(name, job);
                 accounts.add(new Account(holder, state.quotas().ofHolder(holder), ClassLimit.max(scope.limits(rules))));
@@ -88,7 +90,8 @@ final class QuotaCheck {
                         (kind == ConflictKind.CONFLICT_KIND_QUOTA ? "quota on " : "limit on ")
                                 + ClassLimit.shown(resource) + " of " + holder,
                         Quotas.format(resource, request.clamped(resource)) + " more, with "
-                                + Quotas.format(resource, used.clamped(resource)) + " in use (expected: at most " + Quotas.format(resource, limit) + " in all)",
+                                + Quotas.format(resource, used.clamped(resource)) + " in use (expected: at most "
+                                + Quotas.format(resource, limit) + " in all)",
                         new Conflicts.Amount(request.clamped(resource), Math.max(0, limit - used.clamped(resource))));
             });
             return exceeded.isEmpty();

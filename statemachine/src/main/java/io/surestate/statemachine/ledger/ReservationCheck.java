@@ -81,7 +81,8 @@ final class ReservationCheck {
                             node,
                             window.reservation().getName(),
                             Instant.ofEpochSecond(window.start() / 1_000) + " to "
-                                    + Instant.ofEpochSecond(window.end() / 1_000) + " (expected: another node, or a time limit that ends before that)"));
+                                    + Instant.ofEpochSecond(window.end() / 1_000)
+                                    + " (expected: another node, or a time limit that ends before that)"));
         }
         conflicts.aboutTheGang();
     }

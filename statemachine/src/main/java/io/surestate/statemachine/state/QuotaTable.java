@@ -39,7 +39,10 @@ public final class QuotaTable {
     private final TreePMap<String, TreePSet<String>> children;
 
     private QuotaTable(
-            boolean enabled, QuotaMeter meter, TreePMap<String, Quantities> accounts, TreePMap<String, TreePSet<String>> children) {
+            boolean enabled,
+            QuotaMeter meter,
+            TreePMap<String, Quantities> accounts,
+            TreePMap<String, TreePSet<String>> children) {
         this.enabled = enabled;
         this.meter = meter;
         this.accounts = accounts;
@@ -186,7 +189,8 @@ public final class QuotaTable {
     }
 
     private QuotaTable tenantChanged(String name, ClusterState before, ClusterState after) {
-        QuotaTable without = before.policy().tenant(name).map(old -> linked(old, false)).orElse(this);
+        QuotaTable without =
+                before.policy().tenant(name).map(old -> linked(old, false)).orElse(this);
         return after.policy().tenant(name).map(now -> without.linked(now, true)).orElse(without);
     }
 
@@ -194,7 +198,8 @@ public final class QuotaTable {
         String parent = tenant.getParent();
         TreePSet<String> was = children.getOrDefault(parent, TreePSet.empty());
         TreePSet<String> is = isChild ? was.plus(tenant.getName()) : was.minus(tenant.getName());
-        return new QuotaTable(enabled, meter, accounts, is.isEmpty() ? children.minus(parent) : children.plus(parent, is));
+        return new QuotaTable(
+                enabled, meter, accounts, is.isEmpty() ? children.minus(parent) : children.plus(parent, is));
     }
 
     private QuotaTable charged(Allocation allocation, ClusterState state, int sign) {

@@ -69,9 +69,11 @@ class ExternalLimitsTest {
         try (cluster;
                 StateEngine reopened = StateEngine.open(InMemoryStateStore.open(directory.resolve("snapshot")))) {
             Quantities used = cluster.state().quotas().ofSubtree(Commands.TENANT);
-            assertThat(reopened.view().state().quotas().ofSubtree(Commands.TENANT)).isEqualTo(used);
+            assertThat(reopened.view().state().quotas().ofSubtree(Commands.TENANT))
+                    .isEqualTo(used);
             reopened.restoreAs(new Restore("c2", "h2", 1_000_000));
-            assertThat(reopened.view().state().quotas().ofSubtree(Commands.TENANT)).isEqualTo(used);
+            assertThat(reopened.view().state().quotas().ofSubtree(Commands.TENANT))
+                    .isEqualTo(used);
             assertThat(Conservation.problems(reopened.view().state())).isEmpty();
         }
     }
@@ -173,14 +175,17 @@ class ExternalLimitsTest {
 
     @Test
     void theSettingNeedsItsLevel() {
-        assertThat(ResourceKinds.QUEUE_SETTINGS.levelOf(ClusterQueueSettings.newBuilder().setLimitExternalSchedulers(true).build()))
+        assertThat(ResourceKinds.QUEUE_SETTINGS.levelOf(ClusterQueueSettings.newBuilder()
+                        .setLimitExternalSchedulers(true)
+                        .build()))
                 .isEqualTo(FeatureLevels.EXTERNAL_LIMITS);
     }
 
     @Test
     void theGangsOfAPlanCountTogether() {
         quota(2);
-        assertThat(overQuota(commit(gpu("a", 0), gpu("b", 1), gpu("c", 2))).getGang()).isEqualTo(2);
+        assertThat(overQuota(commit(gpu("a", 0), gpu("b", 1), gpu("c", 2))).getGang())
+                .isEqualTo(2);
 
         Plan each = Plans.plan(PlanMode.PLAN_MODE_PER_GROUP, gpu("a", 0), gpu("b", 1), gpu("c", 2));
         assertThat(cluster.run(commit(each)).getPlan().getCommittedCount()).isEqualTo(2);
@@ -189,10 +194,14 @@ class ExternalLimitsTest {
     @Test
     void onlyTheLeaderItselfIsExempt() {
         quota(1);
-        GangPlacement gang = job("own", spec(2).setScheduler(Names.SCHEDULER_DEFAULT)).build();
+        GangPlacement gang =
+                job("own", spec(2).setScheduler(Names.SCHEDULER_DEFAULT)).build();
         Envelope ofLeader = Commands.plan(gang);
 
-        overQuota(ofLeader.toBuilder().setTenant(Commands.TENANT).setPrincipal(Roles.LEADER).build());
+        overQuota(ofLeader.toBuilder()
+                .setTenant(Commands.TENANT)
+                .setPrincipal(Roles.LEADER)
+                .build());
         accepted(ofLeader);
     }
 
@@ -241,7 +250,8 @@ class ExternalLimitsTest {
         quota(1);
         accepted(commit(gpu("a", 0)));
         accepted(commit(gpu("b", 1).addEvictions(Plans.evict(allocations().get(0)))));
-        Envelope again = commit(gpu("c", 2).addEvictions(Plans.evict(allocations().get(1))));
+        Envelope again =
+                commit(gpu("c", 2).addEvictions(Plans.evict(allocations().get(1))));
 
         overQuota(again);
         cluster.run(Plans.release("a"));
@@ -253,7 +263,8 @@ class ExternalLimitsTest {
         String uid = accepted(commit(job("j", spec(1)))).getCommitted(0).getJobUid();
         accepted(commit(named("other", on(cluster, "n2", device(3)))));
         quota(1);
-        Allocation place = allocations().stream().filter(Allocation::hasTask).findFirst().orElseThrow();
+        Allocation place =
+                allocations().stream().filter(Allocation::hasTask).findFirst().orElseThrow();
         GangPlacement.Builder move = Placer.move(cluster.state(), uid, List.of(place)).toBuilder();
         String reservation = "reservation {name: 'r' nodes: 'n1' nodes: 'n2' duration_millis: 9000 %s}";
 
@@ -267,7 +278,9 @@ class ExternalLimitsTest {
     void aMoveCannotGrowAJobBeyondItsQuota() {
         JobSpec.Builder elastic = spec(2);
         elastic.getGroupsBuilder(0).setMinCount(1);
-        String uid = accepted(commit(job("j", elastic).removePlacements(1))).getCommitted(0).getJobUid();
+        String uid = accepted(commit(job("j", elastic).removePlacements(1)))
+                .getCommitted(0)
+                .getJobUid();
         quota(1);
 
         overQuota(commit(Placer.move(cluster.state(), uid, allocations()).toBuilder()));
@@ -298,7 +311,9 @@ class ExternalLimitsTest {
         accepted(commit(job("classless", spec(1))));
         GangPlacement.Builder second = job("second", spec(1).setQos("q"));
 
-        assertThat(refused(commit(second), ConflictKind.CONFLICT_KIND_CLASS_LIMIT).getWhat()).isEqualTo(what);
+        assertThat(refused(commit(second), ConflictKind.CONFLICT_KIND_CLASS_LIMIT)
+                        .getWhat())
+                .isEqualTo(what);
         cluster.run(Commands.cancel("first"));
         accepted(commit(second));
     }
@@ -308,7 +323,9 @@ class ExternalLimitsTest {
         put("jobclass {name: 'q' qos: true total {running_jobs: 1}}");
         JobSpec.Builder elastic = spec(2).setQos("q");
         elastic.getGroupsBuilder(0).setMinCount(1);
-        String uid = accepted(commit(job("j", elastic).removePlacements(1))).getCommitted(0).getJobUid();
+        String uid = accepted(commit(job("j", elastic).removePlacements(1)))
+                .getCommitted(0)
+                .getJobUid();
         put("jobclass {name: 'q' qos: true total {running_jobs: 0}}");
 
         accepted(commit(Plans.gang(cluster, uid)));
@@ -335,11 +352,13 @@ class ExternalLimitsTest {
     @Test
     void onlyWhatEndsBeforeAWindowOrIsAdmittedUsesItsNodes() {
         reserve(HOUR, "");
-        PlanConflict conflict = reserved(commit(named("a", on(cluster, "n2", device(3)), on(cluster, "n1", device(3)))));
+        PlanConflict conflict =
+                reserved(commit(named("a", on(cluster, "n2", device(3)), on(cluster, "n1", device(3)))));
         assertThat(conflict.getPlacement()).isOne();
         assertThat(conflict.getMessage()).startsWith("n1 reservation r: 1970-01-01T01:16:40Z to 1970-01-01T02:16:40Z");
         reserved(commit(job("endless", spec(1))));
-        GangPlacement.Builder tooLong = job("long", spec(1).setTimeLimitMillis(HOUR + 1).setMinTimeLimitMillis(60_000));
+        GangPlacement.Builder tooLong =
+                job("long", spec(1).setTimeLimitMillis(HOUR + 1).setMinTimeLimitMillis(60_000));
         reserved(commit(tooLong));
         accepted(commit(tooLong.setTimeLimitMillis(HOUR)));
 

@@ -51,7 +51,8 @@ public final class LimitRules {
                     && meta.getQueueSettings().getLimitExternalSchedulers()) {
                 Optional<String> problem = problem(put.allocation());
                 if (problem.isPresent()) {
-                    return Optional.of("limits at " + applied.revision() + ": " + put.allocation().getId() + " " + problem.get());
+                    return Optional.of("limits at " + applied.revision() + ": "
+                            + put.allocation().getId() + " " + problem.get());
                 }
             }
         }
@@ -60,7 +61,8 @@ public final class LimitRules {
 
     /** The ids of the allocations that plans of clients have got. */
     private static Set<String> ofClients(CommittedEntry committed, AppliedEntry applied) {
-        List<Envelope> commands = committed.entry().map(LogEntry::getCommandsList).orElse(List.of());
+        List<Envelope> commands =
+                committed.entry().map(LogEntry::getCommandsList).orElse(List.of());
         Set<String> ids = new HashSet<>();
         for (int i = 0; i < commands.size(); i++) {
             PlanResult result = applied.outcomes().get(i).getPlan();
@@ -121,15 +123,19 @@ public final class LimitRules {
     private static long milli(Allocation allocation, String resource) {
         Claim claim = allocation.getClaim();
         return switch (resource) {
-            case Quotas.CPU -> claim.getCoresList().stream().mapToLong(CoreShare::getMilli).sum();
-            case "gpu" -> claim.getDevicesList().stream().mapToLong(DeviceShare::getMilli).sum();
+            case Quotas.CPU ->
+                claim.getCoresList().stream().mapToLong(CoreShare::getMilli).sum();
+            case "gpu" ->
+                claim.getDevicesList().stream().mapToLong(DeviceShare::getMilli).sum();
             default -> 0;
         };
     }
 
     private boolean exceeds(Allocation made, JobClass rules) {
         Job job = jobs.get(made.getTask().getJobUid());
-        if (job == null || !rules.getPerUser().hasRunningJobs() || !job.getSpec().getJobClass().equals(rules.getName())) {
+        if (job == null
+                || !rules.getPerUser().hasRunningJobs()
+                || !job.getSpec().getJobClass().equals(rules.getName())) {
             return false;
         }
         List<String> holding = counted.values().stream()
@@ -144,7 +150,9 @@ public final class LimitRules {
 
     private boolean intrudes(Allocation made, AdvanceReservation reservation) {
         long now = meta.getTimeMillis() + meta.getWallOffsetMillis();
-        long limit = jobs.getOrDefault(made.getTask().getJobUid(), Job.getDefaultInstance()).getSpec().getTimeLimitMillis();
+        long limit = jobs.getOrDefault(made.getTask().getJobUid(), Job.getDefaultInstance())
+                .getSpec()
+                .getTimeLimitMillis();
         return reservation.getNodesList().contains(made.getNode())
                 && !reservation.getTenantsList().contains(made.getTenant())
                 && now < reservation.getStartMillis() + reservation.getDurationMillis()

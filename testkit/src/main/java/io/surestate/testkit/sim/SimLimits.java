@@ -45,7 +45,8 @@ final class SimLimits {
         world.client()
                 .ask(
                         Envelope.newBuilder()
-                                .setSetQueueSettings(SetQueueSettings.newBuilder().setSettings(setting)),
+                                .setSetQueueSettings(
+                                        SetQueueSettings.newBuilder().setSettings(setting)),
                         done -> {});
         world.events().after(1 + world.random().nextInt(PAUSE_MILLIS), "", this::switchSetting);
     }
@@ -59,7 +60,9 @@ final class SimLimits {
                     .setName("gpu")
                     .setAmount(1 + world.random().nextInt(4));
         }
-        return ResourceKinds.TENANT.wrap(ResourceKinds.TENANT.admit(tenant.build())).build();
+        return ResourceKinds.TENANT
+                .wrap(ResourceKinds.TENANT.admit(tenant.build()))
+                .build();
     }
 
     private ConfigResource reservation() {

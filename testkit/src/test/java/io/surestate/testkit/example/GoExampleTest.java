@@ -62,14 +62,18 @@ class GoExampleTest {
     void placesJobsBacksOffAtAQuotaAndOutlivesItsServer() throws Exception {
         build();
         ClusterLayout layout = ClusterLayout.of(directory.resolve("cluster"), 1);
-        InProcessSsctl ssctl = new InProcessSsctl(directory, Map.of("SSCTL_SERVER", layout.endpoint(0).toString()));
+        InProcessSsctl ssctl = new InProcessSsctl(
+                directory, Map.of("SSCTL_SERVER", layout.endpoint(0).toString()));
         Path log = directory.resolve("scheduler.log");
         try (JvmCluster cluster = JvmCluster.start(layout);
                 ProcessCluster agents = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
             agents.startFakeNodes("fakes", "2x8");
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 2);
-            Process scheduler = start(log, directory.resolve("go-scheduler").toString(), layout.endpoint(0).toString());
+            Process scheduler = start(
+                    log,
+                    directory.resolve("go-scheduler").toString(),
+                    layout.endpoint(0).toString());
             try {
                 ssctl.succeed("tenant create default --max gpu=8");
                 ssctl.succeed("cluster queue --limit-external-schedulers true");
@@ -106,8 +110,9 @@ class GoExampleTest {
 
     private static void awaitSuccess(Api api, String name, Path log) {
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(api.job(name).getJob().getStatus().getPhase())
-.as(Files.readString(log))
-                        .isEqualTo(JobPhase.JOB_PHASE_SUCCEEDED));
+                .untilAsserted(
+                        () -> assertThat(api.job(name).getJob().getStatus().getPhase())
+                                .as(Files.readString(log))
+                                .isEqualTo(JobPhase.JOB_PHASE_SUCCEEDED));
     }
 }

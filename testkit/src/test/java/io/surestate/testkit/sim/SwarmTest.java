@@ -45,7 +45,8 @@ class SwarmTest {
                         SimFeature.ELASTIC_GANGS,
                         SimFeature.NODE_POOL,
                         SimFeature.POWER_BUDGET))
-                .forEach(settings -> seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
 
         assertThat(seen).contains("conflict-QUOTA", "conflict-CLASS_LIMIT", "conflict-RESERVATION", "gang-BOUND");
     }

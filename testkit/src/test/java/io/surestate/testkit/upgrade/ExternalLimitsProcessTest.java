@@ -58,14 +58,21 @@ class ExternalLimitsProcessTest {
             ssctl.succeed("tenant create default --max gpu=1");
             ssctl.succeed("reservation create nightly --nodes " + reserved
                     + " --start 2031-01-31T22:00 --duration 8h --repeat daily --time-zone Europe/Berlin");
-            assertThat(ssctl.run("apply -f -", "queuesettings: {limitExternalSchedulers: true}").err()).isEmpty();
+            assertThat(ssctl.run("apply -f -", "queuesettings: {limitExternalSchedulers: true}")
+                            .err())
+                    .isEmpty();
             assertThat(ssctl.succeed("cluster queue")).containsPattern("Limits on external schedulers: +on");
 
-            assertThat(ssctl.run("plan commit -f -", plan("a", node.apply(reserved), 0)).out())
+            assertThat(ssctl.run("plan commit -f -", plan("a", node.apply(reserved), 0))
+                            .out())
                     .contains("RESERVATION", "reservation nightly: ");
-            assertThat(ssctl.run("plan commit -f -", plan("a", node.apply(open), 0)).exitCode()).isZero();
+            assertThat(ssctl.run("plan commit -f -", plan("a", node.apply(open), 0))
+                            .exitCode())
+                    .isZero();
             for (int i = 0; i < 120; i++) {
-                assertThat(ssctl.run("plan commit -f -", plan("b", node.apply(open), 1)).out()).contains("QUOTA");
+                assertThat(ssctl.run("plan commit -f -", plan("b", node.apply(open), 1))
+                                .out())
+                        .contains("QUOTA");
             }
 
             for (int i = 0; i < 3; i++) {
@@ -83,7 +90,9 @@ class ExternalLimitsProcessTest {
                     .contains("TAKEN", "quota on gpu of tenant default");
 
             ssctl.succeed("cluster queue --limit-external-schedulers false");
-            assertThat(ssctl.run("plan commit -f -", plan("b", node.apply(reserved), 1)).exitCode()).isZero();
+            assertThat(ssctl.run("plan commit -f -", plan("b", node.apply(reserved), 1))
+                            .exitCode())
+                    .isZero();
         }
     }
 

@@ -70,7 +70,9 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                     LedgerGrpc.getCommitPlanMethod(),
                     request,
                     tenant,
-                    Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan).addAllWindowStarts(windowStarts(plan))),
+                    Envelope.newBuilder()
+                            .setCommitPlan(
+                                    CommitPlan.newBuilder().setPlan(plan).addAllWindowStarts(windowStarts(plan))),
                     done -> PlanReplies.committed(plan, done)));
         });
     }
@@ -87,7 +89,10 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                     request,
                     tenant,
                     Envelope.newBuilder()
-                            .setHoldPlan(HoldPlan.newBuilder().setPlan(plan).setTtlMillis(request.getTtlMillis()).addAllWindowStarts(windowStarts(plan))),
+                            .setHoldPlan(HoldPlan.newBuilder()
+                                    .setPlan(plan)
+                                    .setTtlMillis(request.getTtlMillis())
+                                    .addAllWindowStarts(windowStarts(plan))),
                     done -> PlanReplies.held(plan, done)));
         });
     }
@@ -104,7 +109,10 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                             request,
                             tenant,
                             Envelope.newBuilder()
-                                    .setConfirmHold(ConfirmHold.newBuilder().setHold(id("hold", request.getHold())).addAllWindowStarts(WindowStarts.of(reads.newest().state(), any -> true, System.currentTimeMillis()))),
+                                    .setConfirmHold(ConfirmHold.newBuilder()
+                                            .setHold(id("hold", request.getHold()))
+                                            .addAllWindowStarts(WindowStarts.of(
+                                                    reads.newest().state(), any -> true, System.currentTimeMillis()))),
                             PlanReplies::confirmed));
         });
     }

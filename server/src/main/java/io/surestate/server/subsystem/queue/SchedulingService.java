@@ -240,7 +240,9 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
         if (changed.hasLimitExternalSchedulers()) {
             return FeatureLevels.EXTERNAL_LIMITS;
         }
-        return changed.hasUserFairShare() || changed.hasStrictSlurm() ? FeatureLevels.JOB_CLASSES : FeatureLevels.TENANTS;
+        return changed.hasUserFairShare() || changed.hasStrictSlurm()
+                ? FeatureLevels.JOB_CLASSES
+                : FeatureLevels.TENANTS;
     }
 
     @Override

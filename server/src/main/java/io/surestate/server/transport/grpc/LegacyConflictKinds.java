@@ -24,17 +24,28 @@ final class LegacyConflictKinds {
 
     static Object translate(Object message) {
         if (message instanceof CommitPlanResponse reply && reply.getConflictsCount() > 0) {
-            return reply.toBuilder().clearConflicts().addAllConflicts(known(reply.getConflictsList())).build();
+            return reply.toBuilder()
+                    .clearConflicts()
+                    .addAllConflicts(known(reply.getConflictsList()))
+                    .build();
         }
         if (message instanceof HoldPlanResponse reply) {
-            return reply.toBuilder().clearConflicts().addAllConflicts(known(reply.getConflictsList())).build();
+            return reply.toBuilder()
+                    .clearConflicts()
+                    .addAllConflicts(known(reply.getConflictsList()))
+                    .build();
         }
         if (message instanceof ConfirmHoldResponse reply) {
-            return reply.toBuilder().clearConflicts().addAllConflicts(known(reply.getConflictsList())).build();
+            return reply.toBuilder()
+                    .clearConflicts()
+                    .addAllConflicts(known(reply.getConflictsList()))
+                    .build();
         }
         if (message instanceof GetOutcomeResponse reply && reply.hasPlan()) {
             return reply.toBuilder()
-                    .setPlan(reply.getPlan().toBuilder().clearConflicts().addAllConflicts(known(reply.getPlan().getConflictsList())))
+                    .setPlan(reply.getPlan().toBuilder()
+                            .clearConflicts()
+                            .addAllConflicts(known(reply.getPlan().getConflictsList())))
                     .build();
         }
         return message;
@@ -43,7 +54,9 @@ final class LegacyConflictKinds {
     private static List<PlanConflict> known(List<PlanConflict> conflicts) {
         return conflicts.stream()
                 .map(conflict -> NEWER.contains(conflict.getKind())
-                        ? conflict.toBuilder().setKind(ConflictKind.CONFLICT_KIND_TAKEN).build()
+                        ? conflict.toBuilder()
+                                .setKind(ConflictKind.CONFLICT_KIND_TAKEN)
+                                .build()
                         : conflict)
                 .toList();
     }

@@ -19,7 +19,11 @@ class WindowStartsTest {
     private List<Instant> startsOn(String node) {
         Plan.Builder plan = Plan.newBuilder();
         plan.addGangsBuilder().addPlacementsBuilder().setNode(node);
-        return WindowStarts.of(cluster.state(), plan.build(), Instant.parse("2031-07-01T12:00:00Z").toEpochMilli()).stream()
+        return WindowStarts.of(
+                        cluster.state(),
+                        plan.build(),
+                        Instant.parse("2031-07-01T12:00:00Z").toEpochMilli())
+                .stream()
                 .map(start -> Instant.ofEpochMilli(start.getStartMillis()))
                 .toList();
     }

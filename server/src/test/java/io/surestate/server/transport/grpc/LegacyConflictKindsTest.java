@@ -25,12 +25,16 @@ class LegacyConflictKindsTest {
     private static List<Object> replies(ConflictKind kind) {
         List<PlanConflict> conflicts = List.of(
                 PlanConflict.newBuilder().setKind(kind).setMessage("why").build(),
-                PlanConflict.newBuilder().setKind(ConflictKind.CONFLICT_KIND_NODE).build());
+                PlanConflict.newBuilder()
+                        .setKind(ConflictKind.CONFLICT_KIND_NODE)
+                        .build());
         return List.of(
                 CommitPlanResponse.newBuilder().addAllConflicts(conflicts).build(),
                 HoldPlanResponse.newBuilder().addAllConflicts(conflicts).build(),
                 ConfirmHoldResponse.newBuilder().addAllConflicts(conflicts).build(),
-                GetOutcomeResponse.newBuilder().setPlan(PlanResult.newBuilder().addAllConflicts(conflicts)).build());
+                GetOutcomeResponse.newBuilder()
+                        .setPlan(PlanResult.newBuilder().addAllConflicts(conflicts))
+                        .build());
     }
 
     @Test
