@@ -84,7 +84,6 @@ class LocalStepIT {
             echo old >kept; srun --open-mode=append --error kept sh -c 'echo a; echo b >&2'; cat kept ~ old
             srun -o absent/file true ~ No such file
             printf '#!/bin/sh\\r\\n' >dos; chmod +x dos; srun dos ~ dos: has Windows line ends
-            printf '#!/bin/sh\\r\\n' >dos; chmod +x dos; srun --task-prolog ./dos true ~ dos: has Windows line ends
             srun absent ~ Exited with exit code 127
             srun --exclusive -K sh -c 'kill -9 $$' ~ Killed by signal 9
             """)

@@ -93,6 +93,7 @@ public final class Mutations {
         if (command.getTenant().isEmpty()) {
             command.setTenant(ask.tenant());
         }
+        WindowStarts.addTo(command, reads.newest().state(), clock.wallMillis());
         Envelope envelope = command.build();
         refuseTokens(envelope);
         Plan plan = envelope.hasHoldPlan()

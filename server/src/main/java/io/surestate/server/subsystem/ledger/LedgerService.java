@@ -32,17 +32,14 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.HoldPlan;
 import io.surestate.log.v1.ReleaseAllocations;
 import io.surestate.log.v1.ReleaseHold;
-import io.surestate.log.v1.WindowStart;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
-import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.state.ClusterState;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -50,13 +47,11 @@ import java.util.function.Function;
 /** The Ledger gRPC service: plans, holds, releases and allocation history. */
 public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     private final Mutations mutations;
-    private final Reads reads;
     private final Pages pages;
     private final LedgerLists lists;
 
     public LedgerService(Mutations mutations, ApiContext api) {
         this.mutations = mutations;
-        this.reads = api.reads();
         this.pages = api.pages();
         this.lists = new LedgerLists(pages);
     }
@@ -70,9 +65,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                     LedgerGrpc.getCommitPlanMethod(),
                     request,
                     tenant,
-                    Envelope.newBuilder()
-                            .setCommitPlan(
-                                    CommitPlan.newBuilder().setPlan(plan).addAllWindowStarts(windowStarts(plan))),
+                    Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan)),
                     done -> PlanReplies.committed(plan, done)));
         });
     }
@@ -89,10 +82,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                     request,
                     tenant,
                     Envelope.newBuilder()
-                            .setHoldPlan(HoldPlan.newBuilder()
-                                    .setPlan(plan)
-                                    .setTtlMillis(request.getTtlMillis())
-                                    .addAllWindowStarts(windowStarts(plan))),
+                            .setHoldPlan(HoldPlan.newBuilder().setPlan(plan).setTtlMillis(request.getTtlMillis())),
                     done -> PlanReplies.held(plan, done)));
         });
     }
@@ -109,10 +99,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                             request,
                             tenant,
                             Envelope.newBuilder()
-                                    .setConfirmHold(ConfirmHold.newBuilder()
-                                            .setHold(id("hold", request.getHold()))
-                                            .addAllWindowStarts(WindowStarts.of(
-                                                    reads.newest().state(), any -> true, System.currentTimeMillis()))),
+                                    .setConfirmHold(ConfirmHold.newBuilder().setHold(id("hold", request.getHold()))),
                             PlanReplies::confirmed));
         });
     }
@@ -159,10 +146,6 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                                     .setReleased(done.outcome().getReleased().getCount())
                                     .build()));
         });
-    }
-
-    private List<WindowStart> windowStarts(Plan plan) {
-        return WindowStarts.of(reads.newest().state(), plan, System.currentTimeMillis());
     }
 
     /** Acts for the tenant that owns what the request names by id, if the caller may act on any and has named none. */

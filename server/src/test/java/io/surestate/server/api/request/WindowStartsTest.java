@@ -1,4 +1,4 @@
-package io.surestate.server.subsystem.ledger;
+package io.surestate.server.api.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,13 +17,12 @@ class WindowStartsTest {
     private final VirtualCluster cluster = VirtualCluster.empty();
 
     private List<Instant> startsOn(String node) {
-        Plan.Builder plan = Plan.newBuilder();
+        Envelope.Builder command = Envelope.newBuilder();
+        Plan.Builder plan = command.getCommitPlanBuilder().getPlanBuilder();
         plan.addGangsBuilder().addPlacementsBuilder().setNode(node);
-        return WindowStarts.of(
-                        cluster.state(),
-                        plan.build(),
-                        Instant.parse("2031-07-01T12:00:00Z").toEpochMilli())
-                .stream()
+        long now = Instant.parse("2031-07-01T12:00:00Z").toEpochMilli();
+        WindowStarts.addTo(command, cluster.state(), now);
+        return command.getCommitPlan().getWindowStartsList().stream()
                 .map(start -> Instant.ofEpochMilli(start.getStartMillis()))
                 .toList();
     }
