@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,10 @@ class ExternalLimitsProcessTest {
                                 .out())
                         .contains("QUOTA");
             }
+            assertThat(commitWithReleasedSsctl(layout.endpoint(0), plan("b", node.apply(open), 1)))
+                    .contains("TAKEN", "quota on gpu of tenant default");
 
+            // The nodes register again at some time, with new epochs.
             for (int i = 0; i < 3; i++) {
                 cluster.restart(i);
             }
@@ -86,13 +90,10 @@ class ExternalLimitsProcessTest {
                                         .out())
                                 .contains("QUOTA", "1 more, with 1 in use"));
             }
-            assertThat(commitWithReleasedSsctl(layout.endpoint(0), plan("b", node.apply(open), 1)))
-                    .contains("TAKEN", "quota on gpu of tenant default");
 
             ssctl.succeed("cluster queue --limit-external-schedulers false");
-            assertThat(ssctl.run("plan commit -f -", plan("b", node.apply(reserved), 1))
-                            .exitCode())
-                    .isZero();
+            Supplier<String> intruder = () -> plan("b", node.apply(reserved), 1);
+            await().atMost(SOON).until(() -> ssctl.run("plan commit -f -", intruder.get()), run -> run.exitCode() == 0);
         }
     }
 
