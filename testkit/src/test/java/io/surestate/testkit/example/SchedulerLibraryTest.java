@@ -238,7 +238,7 @@ class SchedulerLibraryTest {
         await().atMost(SOON).until(() -> nodesOf(builtin).equals(nodes.subList(3, 4)));
         assertThat(copy.log()).doesNotContain("job builtin is not placed");
         awaitReason(over, "quota");
-        ssctl("tenant update small --max gpu=8");
+        ssctl("tenant set small --max gpu=8");
         awaitSuccess(over);
         // Without a backoff, each refusal would cause the next.
         assertThat(copy.log().lines().filter(line -> line.contains("is not placed"))).hasSizeLessThan(50);

@@ -1,0 +1,97 @@
+"""What a round of the Python library sees and decides, without a cluster. RoundTest does the same in Java."""
+
+import unittest
+
+from surestate.scheduler import message
+from surestate.scheduler._cache import Cache
+from surestate.scheduler._round import run_round
+
+
+def gpus(*ordinals):
+    return {"devices": [{"ordinal": ordinal, "milli": 1000} for ordinal in ordinals]}
+
+
+class Rounds(unittest.TestCase):
+    def setUp(self):
+        self.cache = Cache("mine")
+        self.asked = []
+        self.node()
+
+    def tell(self, **change):
+        self.cache.apply([message("WatchEvent", **change)], self.cache.revision + 1)
+
+    def node(self, parent=0, **status):
+        devices = [{"ordinal": one, "kind": "DEVICE_KIND_GPU", "model": "A100" if one else "H100"} for one in range(4)]
+        devices[3].update(parent_plus_one=parent, partition="1g" if parent else "")
+        spec = {"numa": [{"core_ids": [0, 1]}], "memory_bytes": 100, "devices": devices}
+        spec["labels"] = [{"key": "zone", "value": "a"}]
+        self.tell(node={"name": "n", "spec": spec, "status": {"state": "NODE_STATE_READY", "epoch": 1, **status}})
+
+    def job(self, uid, *requests, phase="JOB_PHASE_PENDING", **group):
+        devices = [{"kind": "DEVICE_KIND_GPU", "count": 1, **request} for request in requests]
+        spec = {"scheduler": "mine", "groups": [{"name": "g", "count": 1, "resources": {"devices": devices}, **group}]}
+        self.tell(job={"uid": uid, "spec": spec, "status": {"phase": phase}})
+        return self.cache.waiting.get(uid)
+
+    def placer(self, request):
+        self.asked.append(request)
+        return message("PlaceGangResponse", reason="full")
+
+    def decide(self, function, *jobs):
+        return [gang for _, gang in run_round(self.cache, function, list(jobs), 0, self.placer)]
+
+    def free(self):
+        return self.cache.nodes()["n"]
+
+    def test_nominations_claim_what_is_being_released(self):
+        for state, claim in ("RELEASING", gpus(0, 1)), ("NOMINATED", gpus(1, 2)):
+            claim["memory_bytes"] = 30 if state == "RELEASING" else 40
+            self.tell(allocation={"id": state, "node": "n", "state": "ALLOCATION_STATE_" + state, "claim": claim})
+        self.assertEqual((self.free().devices, self.free().memory_bytes), ({0: 0, 1: 0, 2: 0, 3: 1000}, 60))
+
+    def test_unusable_devices_are_not_free(self):
+        self.node(parent=3, quarantined=[{"ordinal": 0}])
+        self.assertEqual(list(self.free().devices), [1, 3])
+        self.assertFalse(self.free().fits(self.job("two", {"count": 2}).tasks[0]))
+        self.node(conditions=[{"name": "cdi"}])
+        self.assertTrue(self.free().fits(self.job("plain", {}).tasks[0]))
+        self.assertFalse(self.free().fits(self.job("image", {}, image="ubuntu").tasks[0]))
+        self.node(conditions=[{"name": "nvidia-driver"}])
+        self.assertEqual(self.free().device_milli, 0)
+
+    def test_selectors(self):
+        for holds, terms in (True, "zone zone=a zone!=b !rack a100 name==n rack|h100"), (False, "!zone a10 name!=n rack=a"):
+            for term in terms.split():
+                self.assertEqual(self.free().fits(self.job(term, node_selector=[term]).tasks[0]), holds, term)
+
+    def test_the_narrower_request_chooses_first(self):
+        job = self.job("a", {}, {"model": "H100"})
+        (gang,) = self.decide(lambda round: round.place(job.tasks[0], round.nodes[0], [0, 2]), job)
+        self.assertEqual([device.ordinal for device in gang.placements[0].claim.devices], [0, 2])
+
+    def test_a_sent_gang_counts_once_until_its_job_changes(self):
+        job = self.job("a", {})
+        self.decide(lambda round: round.place(job.tasks[0], round.nodes[0]), job)
+        self.node()
+        self.assertEqual(self.free().device_milli, 3000)
+        self.job("a", {}, phase="JOB_PHASE_RUNNING")
+        self.assertEqual(self.free().device_milli, 4000)
+
+    def test_only_complete_gangs_are_sent(self):
+        for minimum, index, sent in (0, 0, 0), (1, 1, 0), (1, 0, 1):
+            job = self.job(f"{minimum}{index}", {}, count=2, min_count=minimum)
+            self.assertEqual(len(self.decide(lambda round: round.place(job.tasks[index], round.nodes[0]), job)), sent)
+            self.assertEqual(self.free().device_milli, 4000 - 1000 * sent)
+
+    def test_the_placer_is_asked_once_for_alike_jobs_and_knows_the_round(self):
+        first, *others = self.job("a", {}), self.job("b", {}), self.job("c", {}), self.job("d", {}, count=2)
+
+        def schedule(round):
+            round.place(first.tasks[0], round.nodes[0])
+            self.assertFalse(any([round.place_builtin(job) for job in others]))
+
+        self.decide(schedule, first, *others)
+        self.assertEqual([(one.job_uid, one.assumed[0].job_uid) for one in self.asked], [("b", "a"), ("d", "a")])
+
+
+unittest.main()
