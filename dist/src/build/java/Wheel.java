@@ -84,8 +84,8 @@ public final class Wheel {
             for (Path proto : protos.sorted().toList()) {
                 Matcher service = SERVICE.matcher(Files.readString(proto));
                 if (service.find()) {
-                    ServiceDescriptor described = (ServiceDescriptor)
-                            Class.forName("io.surestate.api.v1." + service.group(1) + "Grpc")
+                    ServiceDescriptor described =
+                            (ServiceDescriptor) Class.forName("io.surestate.api.v1." + service.group(1) + "Grpc")
                                     .getMethod("getServiceDescriptor")
                                     .invoke(null);
                     add(((ProtoFileDescriptorSupplier) described.getSchemaDescriptor()).getFileDescriptor(), files);

@@ -108,13 +108,15 @@ class DevIT {
                 shell.run("/usr/bin/python3 -c 'import grpc'", 60).exit() == 0,
                 "skipped: python3-grpcio is not installed");
         Shell.Running dev = startDev(shell, "--port " + port + " --fake-nodes 20x8", "simulated nodes are ready");
-        Shell.Running scheduler = shell.start("env PYTHONPATH=$(ls dist/target/surestate/python/*.whl) /usr/bin/python3 "
-                + "conf/examples/scheduler/best_fit.py");
+        Shell.Running scheduler =
+                shell.start("env PYTHONPATH=$(ls dist/target/surestate/python/*.whl) /usr/bin/python3 "
+                        + "conf/examples/scheduler/best_fit.py");
         started.add(scheduler);
         Shell.Result submitted = shell.run("./ssctl job submit -f conf/examples/scheduler/job.yaml", 60);
         assertThat(submitted.exit()).as(submitted.output()).isZero();
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(shell.run("./ssctl job get train -o json", 60).output())
+                .untilAsserted(() -> assertThat(
+                                shell.run("./ssctl job get train -o json", 60).output())
                         .as(scheduler.text())
                         .containsPattern("RUNNING|SUCCEEDED"));
         interrupt(shell, scheduler);

@@ -29,7 +29,11 @@ final class PlacementSimulation {
     private final InflationExperiment experiment;
     private final List<Long> seeds;
 
-    private PlacementSimulation(Map<String, PolicyFactory> policies, List<String> schedulers, InflationExperiment experiment, List<Long> seeds) {
+    private PlacementSimulation(
+            Map<String, PolicyFactory> policies,
+            List<String> schedulers,
+            InflationExperiment experiment,
+            List<Long> seeds) {
         this.schedulers = schedulers;
         this.policies = policies;
         this.experiment = experiment;
@@ -37,7 +41,12 @@ final class PlacementSimulation {
     }
 
     /** Validates the options and reads both files. */
-    static PlacementSimulation of(TraceFile trace, List<String> policies, List<String> schedulers, TraceFile cluster, PlacementOptions options) {
+    static PlacementSimulation of(
+            TraceFile trace,
+            List<String> policies,
+            List<String> schedulers,
+            TraceFile cluster,
+            PlacementOptions options) {
         double inflate = options.inflate();
         List<Long> seeds = options.seeds();
         List<OpenbNode> nodes =

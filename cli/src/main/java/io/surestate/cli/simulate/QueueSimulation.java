@@ -63,7 +63,11 @@ final class QueueSimulation {
 
     /** Validates the options, then reads the trace. */
     static QueueSimulation of(
-            TraceFile trace, List<String> policies, List<String> schedulers, QueueOptions options, Optional<GangSetup> gangSetup) {
+            TraceFile trace,
+            List<String> policies,
+            List<String> schedulers,
+            QueueOptions options,
+            Optional<GangSetup> gangSetup) {
         List<QueueOrder> orders = EnumOption.all(
                 "--policy", policies.isEmpty() ? ORDER_DEFAULT : policies, QueueOrder.values(), QueueOrder::label);
         List<Backfill> backfills = EnumOption.all("--backfill", options.backfill(), Backfill.values(), Backfill::label);
@@ -81,7 +85,15 @@ final class QueueSimulation {
             jobs += (long) part.size() * Math.max(1, jitterSeeds.size());
         }
         return new QueueSimulation(
-                orders, backfills, schedulers, !trace.form().equals(TraceFile.SWF), events, workload, logs, jobs * ((long) orders.size() * backfills.size() + schedulers.size()), gangSetup);
+                orders,
+                backfills,
+                schedulers,
+                !trace.form().equals(TraceFile.SWF),
+                events,
+                workload,
+                logs,
+                jobs * ((long) orders.size() * backfills.size() + schedulers.size()),
+                gangSetup);
     }
 
     private static EventOrder events(QueueOptions options) {

@@ -243,7 +243,8 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private void place(TraceFile trace, PlotFile page) {
-        PlacementSimulation simulation = PlacementSimulation.of(trace, policies, schedulers, cluster.openb(), placement);
+        PlacementSimulation simulation =
+                PlacementSimulation.of(trace, policies, schedulers, cluster.openb(), placement);
         List<PolicyResult> results;
         try (ProgressLine progress = ProgressLine.on(context, simulation.steps(), "% of runs")) {
             results = simulation.run(context.threads(), progress::step);

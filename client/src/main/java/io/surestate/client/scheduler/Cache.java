@@ -159,8 +159,8 @@ final class Cache {
 
     /** The same for a job that moves, which may use its own resources again. */
     Map<String, Node> nodesWithout(String jobUid) {
-        Predicate<Allocation> own = allocation -> isBound(allocation)
-                && allocation.getTask().getJobUid().equals(jobUid);
+        Predicate<Allocation> own = allocation ->
+                isBound(allocation) && allocation.getTask().getJobUid().equals(jobUid);
         List<String> used = nodes().values().stream()
                 .filter(node -> node.allocations().stream().anyMatch(own))
                 .map(Node::name)

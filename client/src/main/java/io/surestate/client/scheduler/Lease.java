@@ -93,7 +93,8 @@ final class Lease {
         try {
             // The client forgets cluster time after a restore.
             if (client.clusterTime().nowMillis().isEmpty()) {
-                var unused = client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), CALL_MAX);
+                var unused =
+                        client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), CALL_MAX);
             }
             lease = client.call(SchedulersGrpc.getRenewLeaseMethod(), request, CALL_MAX);
         } catch (SurestateException failed) {

@@ -147,8 +147,8 @@ public final class Node {
                         .limit(option.getKey().getCount())
                         .toList()
                         .forEach(ordinal -> chosen.put(ordinal, Task.share(option.getKey()))));
-        chosen.forEach(
-                (ordinal, share) -> claim.addDevicesBuilder().setOrdinal(ordinal).setMilli(share));
+        chosen.forEach((ordinal, share) ->
+                claim.addDevicesBuilder().setOrdinal(ordinal).setMilli(share));
         return sum(chosen) == task.deviceMilli();
     }
 

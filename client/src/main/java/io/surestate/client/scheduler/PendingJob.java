@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 
 /** A job that waits for a placement. Belongs to the scheduler's thread. */
 public final class PendingJob {
-    // What the library remembers, until the job has another version. Times are in the milliseconds of the scheduler's loop.
+    // What the library remembers, until the job has another version. Times are in the milliseconds of the scheduler's
+    // loop.
     String reason;
     long reportAt;
     long backoffMillis;
@@ -90,11 +91,8 @@ public final class PendingJob {
     List<Object> requirements() {
         JobSpec spec = message.getSpec();
         List<TaskGroup> groups = spec.getGroupsList().stream()
-                .map(group -> group.toBuilder()
-                        .clearName()
-                        .clearCommand()
-                        .clearEnv()
-                        .build())
+                .map(group ->
+                        group.toBuilder().clearName().clearCommand().clearEnv().build())
                 .toList();
         return List.of(
                 tenant(),

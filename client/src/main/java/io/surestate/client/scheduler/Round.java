@@ -109,7 +109,8 @@ public final class Round {
     private void placeAmong(Task task, Node node, IntPredicate among) {
         requireOffered(task.job());
         Slot slot = new Slot(task.group().getName(), task.index());
-        String which = "task " + slot.group() + "/" + slot.index() + " of job " + task.job().name();
+        String which = "task " + slot.group() + "/" + slot.index() + " of job "
+                + task.job().name();
         if (placed.getOrDefault(task.job(), Map.of()).containsKey(slot)) {
             throw new IllegalArgumentException(which + ": placed twice (expected: once)");
         }

@@ -39,7 +39,8 @@ public final class Task {
                 || request.getPooledStorageBytes() > 0
                 || request.getExpansionMemoryBytes() > 0
                 || request.getDevicesList().stream()
-                        .anyMatch(one -> one.getUnits() > 0 || !one.getDeviceClass().isEmpty());
+                        .anyMatch(one ->
+                                one.getUnits() > 0 || !one.getDeviceClass().isEmpty());
     }
 
     public PendingJob job() {

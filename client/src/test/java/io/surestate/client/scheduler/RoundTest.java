@@ -116,7 +116,8 @@ class RoundTest {
             others.forEach(round::placeBuiltin);
         });
         assertThat(asked)
-                .extracting(request -> request.getJobUid() + " after " + request.getAssumed(0).getJobUid())
+                .extracting(request ->
+                        request.getJobUid() + " after " + request.getAssumed(0).getJobUid())
                 .containsExactly("b after a", "d after a");
         assertThat(others).extracting(job -> job.reason).containsOnly("full");
     }

@@ -29,7 +29,9 @@ public enum Permission {
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     /** Each command of a stream needs its own permission too. */
-    OWN_REQUESTS("admin operator scheduler user member", "Requests/GetOutcome Requests/AcknowledgeOutcomes Commands/StreamCommands"),
+    OWN_REQUESTS(
+            "admin operator scheduler user member",
+            "Requests/GetOutcome Requests/AcknowledgeOutcomes Commands/StreamCommands"),
     JOBS(
             "admin user member",
             "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),

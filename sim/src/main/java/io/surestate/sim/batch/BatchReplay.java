@@ -131,7 +131,8 @@ public final class BatchReplay {
 
     private void submit() {
         int job = next++;
-        dispatcher.submit(QueuedJob.requesting(job, log.user(job), log.submit(job), log.requested(job), log.processors(job)));
+        dispatcher.submit(
+                QueuedJob.requesting(job, log.user(job), log.submit(job), log.requested(job), log.processors(job)));
     }
 
     private void end(Run run, long now) {

@@ -66,8 +66,8 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
     public static ExternalDispatcher counted(String command, int total, boolean gpus) {
         int each = gpus ? GPUS_PER_NODE : CORES_PER_NODE;
         if (total > (long) each * NodeLimits.NODES_MAX) {
-            throw new SchedulerFailure("cannot have " + total + " processors (expected: at most "
-                    + each * NodeLimits.NODES_MAX + ")");
+            throw new SchedulerFailure(
+                    "cannot have " + total + " processors (expected: at most " + each * NodeLimits.NODES_MAX + ")");
         }
         VirtualCluster cluster = VirtualCluster.empty();
         for (int first = 0; first < total; first += each) {
@@ -125,8 +125,7 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
                     + JobLimits.TASKS_PER_GROUP_MAX + ")");
         }
         Job.Builder request = form.apply(job.processors()).toBuilder().setName("job-" + job.id());
-        request.getSpecBuilder()
-                .setTimeLimitMillis(job.hasLimit() ? Math.max(1, job.requested()) * SECOND_MILLIS : 0);
+        request.getSpecBuilder().setTimeLimitMillis(job.hasLimit() ? Math.max(1, job.requested()) * SECOND_MILLIS : 0);
         if (job.hasUser()) {
             request.getSpecBuilder().addLabelsBuilder().setKey("user").setValue(Integer.toString(job.user()));
         }

@@ -28,8 +28,8 @@ final class ExternalPlacer implements PodPlacer {
         for (OpenbNode node : nodes.nodes()) {
             long cores = node.cpuMilli() / Amounts.WHOLE_MILLI;
             if (cores > NodeLimits.CORES_PER_NODE_MAX) {
-                throw new SchedulerFailure(
-                        "cannot have a node of " + cores + " cores (expected: at most " + NodeLimits.CORES_PER_NODE_MAX + ")");
+                throw new SchedulerFailure("cannot have a node of " + cores + " cores (expected: at most "
+                        + NodeLimits.CORES_PER_NODE_MAX + ")");
             }
             cluster.register(
                     node.name(),

@@ -143,7 +143,9 @@ public final class InflationExperiment {
             return running.join();
         } catch (CompletionException failed) {
             Throwable cause = failed.getCause();
-            throw cause instanceof ClusterRefusal || cause instanceof SchedulerFailure ? (RuntimeException) cause : failed;
+            throw cause instanceof ClusterRefusal || cause instanceof SchedulerFailure
+                    ? (RuntimeException) cause
+                    : failed;
         }
     }
 

@@ -49,7 +49,11 @@ enum Library {
                 Files.exists(this == DEBIAN_PYTHON ? Path.of("/usr/lib/python3/dist-packages/grpc") : python),
                 "skipped: no grpcio (expected: python3-grpcio, .ci/frameworks and SURESTATE_FRAMEWORKS)");
         return Stream.concat(
-                        Stream.of("env", "PYTHONPATH=" + wheel(), python.toString(), Repository.file(file).toString()),
+                        Stream.of(
+                                "env",
+                                "PYTHONPATH=" + wheel(),
+                                python.toString(),
+                                Repository.file(file).toString()),
                         Stream.of(arguments))
                 .toList();
     }

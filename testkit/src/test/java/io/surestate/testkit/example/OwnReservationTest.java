@@ -66,8 +66,7 @@ class OwnReservationTest {
                         assertThat(allocation.getState()).isEqualTo(AllocationState.ALLOCATION_STATE_BOUND);
                         assertThat(allocation.getClaim().getDevicesCount()).isEqualTo(2);
                     });
-            assertThat(reservation.reserve("too-much", 7, () -> {}))
-                    .isEmpty();
+            assertThat(reservation.reserve("too-much", 7, () -> {})).isEmpty();
         }
     }
 }

@@ -190,7 +190,9 @@ class SchedulerLibraryTest {
         assertThat(api.client()
                         .call(
                                 LedgerGrpc.getListHistoryMethod(),
-                                ListHistoryRequest.newBuilder().setJobUid(shares).build(),
+                                ListHistoryRequest.newBuilder()
+                                        .setJobUid(shares)
+                                        .build(),
                                 SOON)
                         .getChangesList())
                 .extracting(allocation -> allocation.getClaim().getDevices(0).getOrdinal())
@@ -241,7 +243,8 @@ class SchedulerLibraryTest {
         ssctl("tenant set small --max gpu=8");
         awaitSuccess(over);
         // Without a backoff, each refusal would cause the next.
-        assertThat(copy.log().lines().filter(line -> line.contains("is not placed"))).hasSizeLessThan(50);
+        assertThat(copy.log().lines().filter(line -> line.contains("is not placed")))
+                .hasSizeLessThan(50);
     }
 
     @ParameterizedTest
@@ -257,7 +260,8 @@ class SchedulerLibraryTest {
         awaitSuccess(submit("before", "", BRIEFLY));
 
         // The first server has their watches, whoever leads.
-        int leader = await().atMost(SOON).until(servers::leader, Optional::isPresent).orElseThrow();
+        int leader =
+                await().atMost(SOON).until(servers::leader, Optional::isPresent).orElseThrow();
         servers.stop(leader);
         awaitSuccess(submit("new-leader", "", BRIEFLY));
         servers.restart(leader);
@@ -343,7 +347,15 @@ class SchedulerLibraryTest {
         assertThat(job(other).getJob().getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
 
         TlsFiles all = layout.pki().issue("CN=all,O=scheduler", TestPki.valid());
-        start(command, Map.of("SSCTL_CA", ca, "SSCTL_CERT", all.cert().toString(), "SSCTL_KEY", all.key().toString()));
+        start(
+                command,
+                Map.of(
+                        "SSCTL_CA",
+                        ca,
+                        "SSCTL_CERT",
+                        all.cert().toString(),
+                        "SSCTL_KEY",
+                        all.key().toString()));
         awaitSuccess(other);
         assertThat(ssctl("audit")).contains("CommitPlan").doesNotContain("PlaceGang");
     }

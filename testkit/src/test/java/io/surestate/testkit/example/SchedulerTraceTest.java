@@ -65,7 +65,8 @@ class SchedulerTraceTest {
     void theManualBeginsWithTheExample() throws IOException {
         String example = Files.readString(Repository.file("conf/examples/scheduler/best_fit.py"));
         assertThat(example.lines()).hasSizeLessThan(50);
-        assertThat(Files.readString(Repository.file("docs/use/embedding.md"))).contains("```python\n" + example + "```");
+        assertThat(Files.readString(Repository.file("docs/use/embedding.md")))
+                .contains("```python\n" + example + "```");
     }
 
     @ParameterizedTest
@@ -124,15 +125,18 @@ class SchedulerTraceTest {
         String options = "--policy bestfit --seeds 1-1 --cluster openb:" + nodes + " --workload openb:" + pods;
         JsonNode java = rows(options, Library.JAVA.bestFit(), "best-fit").get(1);
         assertThat(java.get("placed").asInt()).isBetween(30, java.get("arrived").asInt() - 1);
-        assertThat(rows(options, Library.DEBIAN_PYTHON.bestFit(), "best-fit").get(1)).isEqualTo(java);
+        assertThat(rows(options, Library.DEBIAN_PYTHON.bestFit(), "best-fit").get(1))
+                .isEqualTo(java);
     }
 
     @Test
     @Tag("scheduling")
     void aSchedulerThatFailsEndsTheRun() throws Exception {
         String options = "--procs 20 --workload philly:" + gpuJobs();
-        assertThat(simulate(options, List.of("sh", "-c", "exit 3")).err()).contains("exited with code 3 without connecting");
-        assertThat(simulate("--workload nextflow:none", List.of("true")).err()).contains("--scheduler: not for workloads");
+        assertThat(simulate(options, List.of("sh", "-c", "exit 3")).err())
+                .contains("exited with code 3 without connecting");
+        assertThat(simulate("--workload nextflow:none", List.of("true")).err())
+                .contains("--scheduler: not for workloads");
         assertThat(simulate(options, python("1 / 0")).err()).contains("exited with code 1 during the run");
         InProcessSsctl.Result idle = simulate(options, python("None"));
         assertThat(idle.err()).contains("left 60 jobs pending");
@@ -141,7 +145,8 @@ class SchedulerTraceTest {
 
     private List<String> python(String body) throws IOException, InterruptedException {
         Path file = Files.writeString(
-                directory.resolve("mine.py"), "from surestate.scheduler import run\nrun('mine', lambda round: " + body + ")\n");
+                directory.resolve("mine.py"),
+                "from surestate.scheduler import run\nrun('mine', lambda round: " + body + ")\n");
         return Library.DEBIAN_PYTHON.python(file.toString());
     }
 

@@ -27,7 +27,8 @@ enum Category {
             case RESOURCES ->
                 Optional.of(role == Role.ROLE_USER || role == Role.ROLE_MEMBER ? WORKLOAD : ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
-            case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, SCHEDULERS, PEER, REGION, NONE -> Optional.empty();
+            case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, SCHEDULERS, PEER, REGION, NONE ->
+                Optional.empty();
         };
     }
 }

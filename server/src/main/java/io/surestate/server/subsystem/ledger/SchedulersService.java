@@ -80,7 +80,8 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
         Problems.range("nodes", request.getNodesCount(), 0, NodeLimits.NODES_MAX);
         PlaceGangRequest.Builder admitted = request.toBuilder().setTenant(Authorizer.tenant(request.getTenant()));
         if (request.getAssumedCount() > 0) {
-            Plan assumed = Plan.newBuilder().addAllGangs(request.getAssumedList()).build();
+            Plan assumed =
+                    Plan.newBuilder().addAllGangs(request.getAssumedList()).build();
             admitted.clearAssumed().addAllAssumed(PlanAdmission.admit(assumed).getGangsList());
         }
         return admitted.build();
