@@ -93,5 +93,32 @@ class Rounds(unittest.TestCase):
         self.decide(schedule, first, *others)
         self.assertEqual([(one.job_uid, one.assumed[0].job_uid) for one in self.asked], [("b", "a"), ("d", "a")])
 
+    def test_a_reason_must_be_text(self):
+        job = self.job("a", {})
+        for reason in None, KeyError("x"):
+            with self.assertRaisesRegex(TypeError, "reason: .*expected: a string"):
+                self.decide(lambda round: round.leave_pending(job, reason), job)
+
+    def test_a_function_whose_body_would_not_run_is_refused(self):
+        async def coroutine(round):
+            pass
+
+        def generator(round):
+            yield
+
+        for function in coroutine, generator:
+            with self.assertRaisesRegex(TypeError, "without async or yield"):
+                self.decide(function, self.job("a", {}))
+
+    def test_unsuitable_devices_are_named(self):
+        job = self.job("a", {})
+        with self.assertRaisesRegex(ValueError, r"does not fit devices \[99\] of n"):
+            self.decide(lambda round: round.place(job.tasks[0], round.nodes[0], [99]), job)
+
+    def test_the_placer_gets_each_node_once(self):
+        job = self.job("a", {})
+        self.decide(lambda round: round.place_builtin(job, round.nodes * 2), job)
+        self.assertEqual(list(self.asked[0].nodes), ["n"])
+
 
 unittest.main()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable, Collection, Iterable, Sequence
 
 from .._errors import SurestateError
@@ -55,7 +56,10 @@ class Round:
         which = f"task {task.group.name}/{task.index} of job {task.job.name}"
         if (task.group.name, task.index) in self._placed.get(task.job, ()):
             raise ValueError(f"{which}: placed twice (expected: once)")
-        claim = node._claim(task, devices) if self._nodes.get(node.name) is node else None
+        current = self._nodes.get(node.name) is node
+        claim = node._claim(task, devices) if current else None
+        if claim is None and current and node.fits(task):
+            raise ValueError(f"{which}: does not fit devices {devices} of {node.name} (expected: ordinals with room)")
         if claim is None:
             raise ValueError(f"{which}: does not fit {node.name} (expected: a node of this round for which fits holds)")
         placement = message("Placement", group=task.group.name, index=task.index, node=node.name, claim=claim)
@@ -65,7 +69,7 @@ class Round:
     def place_builtin(self, job: PendingJob, nodes: Iterable[Node] | None = None) -> bool:
         """Has the built-in placer place the whole job, on any nodes or on these, or leaves it pending with a reason."""
         self.leave_pending(job, "")
-        names = None if nodes is None else tuple(node.name for node in nodes)
+        names = None if nodes is None else tuple(dict.fromkeys(node.name for node in nodes))
         request = (_requirements(job), names)
         reason = self._failure or self._misfits.get(request) or self._ask_placer(job, names)
         if reason:
@@ -75,6 +79,8 @@ class Round:
     def leave_pending(self, job: PendingJob, reason: str) -> None:
         """Gives back what the job's tasks have got in this round, and tells its owner why it waits."""
         self._require_offered(job)
+        if not isinstance(reason, str):
+            raise TypeError(f"reason: {type(reason).__name__} (expected: a string)")
         for placement in self._placed.pop(job, {}).values():
             self._add(placement.node, placement.claim, 1)
             self._misfits.clear()
@@ -157,7 +163,10 @@ def run_round(
         for allocation in node.allocations:
             if allocation.task.job_uid == jobs[0].uid and allocation.state == _BOUND:
                 current._add(node.name, allocation.claim, 1)
-    function(current)
+    result = function(current)
+    if inspect.iscoroutine(result) or inspect.isgenerator(result):
+        result.close()
+        raise TypeError(f"function: returned a {type(result).__name__} (expected: a function without async or yield)")
     gangs = [(job, current._gang(job)) for job in current._placed if current._is_complete(job)]
     for _, gang in gangs:
         for allocation in leaving:

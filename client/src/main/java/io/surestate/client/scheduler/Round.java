@@ -114,10 +114,14 @@ public final class Round {
         if (placed.getOrDefault(task.job(), Map.of()).containsKey(slot)) {
             throw new IllegalArgumentException(which + ": placed twice (expected: once)");
         }
-        Claim.Builder claim = node.claim(task, among)
-                .filter(any -> node.equals(byName.get(node.name())))
-                .orElseThrow(() -> new IllegalArgumentException(which + ": does not fit " + node.name()
-                        + " (expected: a node of this round for which fits holds)"));
+        boolean current = node.equals(byName.get(node.name()));
+        Claim.Builder claim = current ? node.claim(task, among).orElse(null) : null;
+        if (claim == null) {
+            String problem = current && node.fits(task)
+                    ? "the given devices of " + node.name() + " (expected: ordinals with room)"
+                    : node.name() + " (expected: a node of this round for which fits holds)";
+            throw new IllegalArgumentException(which + ": does not fit " + problem);
+        }
         take(
                 task.job(),
                 Placement.newBuilder()
@@ -140,7 +144,7 @@ public final class Round {
             leavePending(job, "its scheduler offers it no node");
             return false;
         }
-        return placeBuiltinOn(job, among.stream().map(Node::name).toList());
+        return placeBuiltinOn(job, among.stream().map(Node::name).distinct().toList());
     }
 
     private boolean placeBuiltinOn(PendingJob job, List<String> names) {

@@ -1,6 +1,7 @@
 package io.surestate.client.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
@@ -85,6 +86,23 @@ class RoundTest {
         assertThat(decisions.get(0).gang().getPlacements(0).getClaim().getDevicesList())
                 .extracting(DeviceShare::getOrdinal)
                 .containsExactly(0, 2);
+    }
+
+    @Test
+    void unsuitableDevicesAreBlamed() {
+        Task task = job("a", 1, 0, GPU).tasks().get(0);
+        Consumer<Round> function = round -> round.place(task, round.nodes().get(0), List.of(99));
+        assertThatThrownBy(() -> decide(function)).hasMessageContaining("does not fit the given devices of n");
+    }
+
+    @Test
+    void thePlacerGetsEachNodeOnce() {
+        PendingJob job = job("a", 1, 0, GPU);
+        decide(round -> {
+            Node node = round.nodes().get(0);
+            round.placeBuiltin(job, List.of(node, node));
+        });
+        assertThat(asked.get(0).getNodesList()).containsExactly("n");
     }
 
     @Test
