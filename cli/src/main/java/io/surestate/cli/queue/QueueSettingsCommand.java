@@ -63,7 +63,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             paramLabel = "true|false",
             description =
                     "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
-    private Optional<Boolean> limitExternalSchedulers = Optional.empty();
+    private Optional<String> limitExternalSchedulers = Optional.empty();
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -77,6 +77,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        Optional<Boolean> limited = limitExternalSchedulers.map(text -> truth("--limit-external-schedulers", text));
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -90,7 +91,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
             userFairShare.ifPresent(changed::setUserFairShare);
             strictSlurm.ifPresent(changed::setStrictSlurm);
-            limitExternalSchedulers.ifPresent(changed::setLimitExternalSchedulers);
+            limited.ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
                     SchedulingGrpc.getSetQueueSettingsMethod(),
@@ -114,6 +115,14 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                         settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
+    }
+
+    /** Picocli would read an empty value, as of an unset shell variable, as false. */
+    static boolean truth(String option, String text) {
+        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+            throw CliException.usage(Names.message(option, text, "true or false"));
+        }
+        return Boolean.parseBoolean(text);
     }
 
     private static long millis(String option, String text) {
