@@ -1,5 +1,6 @@
 package io.surestate.agent.fake;
 
+import java.util.ArrayList;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
@@ -44,9 +45,9 @@ public final class SimulatedDriver implements TaskDriver {
         }
 
         Optional<LiveUsage> usage(long nowMillis) {
-            return run.deviceUsePercent().stream()
-                    .mapToObj(percent -> SimulatedUsage.after(Math.max(0, nowMillis - startMillis), desired, percent))
-                    .findFirst();
+            return run.deviceUsePercent().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(SimulatedUsage.after(Math.max(0, nowMillis - startMillis), desired, run.deviceUsePercent().getAsInt()));
         }
 
         boolean isUnchangedAt(long nowMillis) {
@@ -154,9 +155,12 @@ public final class SimulatedDriver implements TaskDriver {
 
     /** Of the tasks that have not ended. */
     public List<LiveUsage> usage() {
-        return tasks.values().stream()
-                .filter(task -> !task.known().ended())
-                .flatMap(task -> task.usage(nowMillis).stream())
-                .toList();
+        List<LiveUsage> usage = new ArrayList<>();
+        for (Virtual task : tasks.values()) {
+            if (!task.known().ended()) {
+                task.usage(nowMillis).ifPresent(usage::add);
+            }
+        }
+        return usage;
     }
 }

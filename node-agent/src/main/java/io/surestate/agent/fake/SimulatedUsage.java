@@ -29,9 +29,10 @@ final class SimulatedUsage {
                 .setCpuMillis(millis * resources.getCpuMillicores() / MILLI)
                 .setMemoryPeakBytes(memory)
                 .setMemoryMeanBytes(memory);
-        long devicesMilli = task.getAllocation().getClaim().getDevicesList().stream()
-                .mapToLong(DeviceShare::getMilli)
-                .sum();
+        long devicesMilli = 0;
+        for (DeviceShare share : task.getAllocation().getClaim().getDevicesList()) {
+            devicesMilli += share.getMilli();
+        }
         if (devicesMilli > 0) {
             int use = deviceUsePercent * MILLI_PER_PERCENT;
             long watts = (IDLE_WATTS + WATTS_PER_PERCENT * deviceUsePercent) * devicesMilli / MILLI;
