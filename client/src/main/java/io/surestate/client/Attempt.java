@@ -23,7 +23,10 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
 
     Attempt(Endpoint endpoint, Channel channel, MethodDescriptor<Q, R> method, CallOptions options) {
         this.endpoint = endpoint;
-        this.call = channel.newCall(method, options.withStreamTracerFactory(new SentTracer(sent)).withOption(CommandCall.ON_STREAMED, () -> sent.set(true)));
+        this.call = channel.newCall(
+                method,
+                options.withStreamTracerFactory(new SentTracer(sent))
+                        .withOption(CommandCall.ON_STREAMED, () -> sent.set(true)));
     }
 
     void start(Q request, Metadata headers) {

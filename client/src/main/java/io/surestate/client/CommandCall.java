@@ -32,7 +32,8 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
     private final StreamedMethod<Q, R> streamed;
     private final CallOptions options;
     private final Context context = Context.current();
-    private final Context.CancellationListener cancellation = cancelled -> fail(Contexts.statusFromCancelled(cancelled));
+    private final Context.CancellationListener cancellation =
+            cancelled -> fail(Contexts.statusFromCancelled(cancelled));
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private Listener<R> listener = new Listener<>() {};
@@ -86,7 +87,8 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
     private boolean mayStream() {
         Deadline deadline = deadline();
         return request != null
- && (deadline == null || !deadline.isExpired()) && requested > 0
+                && (deadline == null || !deadline.isExpired())
+                && requested > 0
                 && request.getSerializedSize() <= CommandStreamLimits.STREAMED_REQUEST_BYTES_MAX
                 && RequestKind.of(request).repeatable();
     }
@@ -127,7 +129,9 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
     private static Metadata withDoubt(Status status, Metadata trailers) {
         return ErrorDetails.attached(status.asRuntimeException(trailers))
                 .filter(detail -> !ErrorDetails.settlesRequest(detail))
-                .map(detail -> ErrorDetails.toGrpc(detail.toBuilder().setOutcomeUnknown(true).build()).getTrailers())
+                .map(detail -> ErrorDetails.toGrpc(
+                                detail.toBuilder().setOutcomeUnknown(true).build())
+                        .getTrailers())
                 .orElse(trailers);
     }
 
@@ -145,8 +149,6 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
         }
     }
 
-    
-
     @Nullable
     Deadline deadline() {
         Deadline own = options.getDeadline();
@@ -161,7 +163,9 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
         StreamedCommand.Builder command = StreamedCommand.newBuilder()
                 .setSequence(sequence)
                 .setTimeoutMillis(deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS)));
-        return streamed.setRequest().apply(command, Objects.requireNonNull(request)).build();
+        return streamed.setRequest()
+                .apply(command, Objects.requireNonNull(request))
+                .build();
     }
 
     void answered(StreamedResult result, Metadata replyHeaders) {

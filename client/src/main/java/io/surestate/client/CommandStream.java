@@ -1,6 +1,5 @@
 package io.surestate.client;
 
-import io.surestate.api.limits.LogLimits;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -10,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.surestate.api.Headers;
 import io.surestate.api.limits.CommandStreamLimits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.CommandsGrpc;
 import io.surestate.api.v1.StreamCommandsRequest;
 import io.surestate.api.v1.StreamCommandsResponse;
@@ -49,7 +49,8 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     /** When the next check for commands that are past their deadlines is due. */
     private @Nullable Deadline nextExpiry;
 
-    private CommandStream(ClientCall<StreamCommandsRequest, StreamCommandsResponse> call, ScheduledExecutorService loop) {
+    private CommandStream(
+            ClientCall<StreamCommandsRequest, StreamCommandsResponse> call, ScheduledExecutorService loop) {
         this.call = call;
         this.loop = loop;
     }
@@ -60,7 +61,8 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         Context previous = Context.ROOT.attach();
         CommandStream stream;
         try {
-            stream = new CommandStream(channel.newCall(CommandsGrpc.getStreamCommandsMethod(), CallOptions.DEFAULT), loop);
+            stream = new CommandStream(
+                    channel.newCall(CommandsGrpc.getStreamCommandsMethod(), CallOptions.DEFAULT), loop);
         } finally {
             Context.ROOT.detach(previous);
         }
@@ -103,7 +105,8 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         int bytes = 0;
         for (StreamedCommand command : takeUnsent()) {
             int size = command.getSerializedSize() + FRAMING_BYTES;
-            if (message.getCommandsCount() == LogLimits.ENTRY_COMMANDS_MAX || bytes + size > CommandStreamLimits.MESSAGE_BYTES_MAX) {
+            if (message.getCommandsCount() == LogLimits.ENTRY_COMMANDS_MAX
+                    || bytes + size > CommandStreamLimits.MESSAGE_BYTES_MAX) {
                 call.sendMessage(message.build());
                 message.clear();
                 bytes = 0;
@@ -113,8 +116,6 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         }
         call.sendMessage(message.build());
     }
-
-    
 
     private synchronized List<StreamedCommand> takeUnsent() {
         List<StreamedCommand> taken = unsent;
@@ -126,8 +127,11 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     private void expireBy(@Nullable Deadline deadline) {
         if (deadline != null && (nextExpiry == null || deadline.isBefore(nextExpiry))) {
             nextExpiry = deadline;
-            onLoop(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)), () -> takeExpired(deadline)
-                    .forEach(late -> late.fail(Status.DEADLINE_EXCEEDED.withDescription("no result on the stream"))));
+            onLoop(
+                    Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)),
+                    () -> takeExpired(deadline)
+                            .forEach(late ->
+                                    late.fail(Status.DEADLINE_EXCEEDED.withDescription("no result on the stream"))));
         }
     }
 
@@ -136,7 +140,11 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         if (due.equals(nextExpiry)) {
             nextExpiry = null;
             unanswered.values().removeIf(command -> isExpired(command.deadline()) && expired.add(command));
-            expireBy(unanswered.values().stream().map(CommandCall::deadline).filter(Objects::nonNull).min(Deadline::compareTo).orElse(null));
+            expireBy(unanswered.values().stream()
+                    .map(CommandCall::deadline)
+                    .filter(Objects::nonNull)
+                    .min(Deadline::compareTo)
+                    .orElse(null));
         }
         return expired;
     }

@@ -89,7 +89,7 @@ public final class Credentials {
         if (store.isEmpty()) {
             return channel.usePlaintext();
         }
-        
+
         // Failures reach the caller as errors, so they are not logged.
         SslContext context = TlsContexts.grpcClient(TlsContexts.trustingServers(store.get(), failure -> {}));
         return channel.sslContext(context);

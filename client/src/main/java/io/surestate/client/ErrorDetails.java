@@ -1,9 +1,9 @@
 package io.surestate.client;
 
-import io.grpc.StatusRuntimeException;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.surestate.api.ErrorCodes;
 import io.surestate.api.v1.ErrorCode;

@@ -212,7 +212,8 @@ final class UnaryCall<Q, R> {
     }
 
     private SurestateException failure(ErrorDetail detail, Endpoint last, StatusRuntimeException cause) {
-        boolean unknown = detail.getOutcomeUnknown() || (mayHaveTakenEffect && !(kind.repeatable() && ErrorDetails.settlesRequest(detail)));
+        boolean unknown = detail.getOutcomeUnknown()
+                || (mayHaveTakenEffect && !(kind.repeatable() && ErrorDetails.settlesRequest(detail)));
         // Prefer a server's error over a transport error, and either over a timeout.
         boolean bare = silent.contains(last);
         boolean earlier = bare && detail.getRetryable();

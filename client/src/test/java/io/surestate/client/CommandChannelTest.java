@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.limits.CommandStreamLimits;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.CommandsGrpc;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.RequestsGrpc;
@@ -16,11 +22,6 @@ import io.surestate.api.v1.StreamedCommand;
 import io.surestate.api.v1.StreamedResult;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.SubmitJobResponse;
-import io.surestate.api.v1.Job;
-import io.grpc.Context;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-import io.surestate.api.limits.CommandStreamLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -88,7 +89,10 @@ class CommandChannelTest {
         }
 
         synchronized void send(StreamedResult.Builder result) {
-            opened.get(0).onNext(StreamCommandsResponse.newBuilder().addResults(result).build());
+            opened.get(0)
+                    .onNext(StreamCommandsResponse.newBuilder()
+                            .addResults(result)
+                            .build());
         }
 
         StreamedCommand next() throws InterruptedException {
@@ -150,7 +154,9 @@ class CommandChannelTest {
     void acknowledgementsGoOnAnOpenStream() throws Exception {
         openStream();
         var unused = RequestsGrpc.newFutureStub(client.channel(server.endpoint()))
-                .acknowledgeOutcomes(AcknowledgeOutcomesRequest.newBuilder().addRequestIds("a").build());
+                .acknowledgeOutcomes(AcknowledgeOutcomesRequest.newBuilder()
+                        .addRequestIds("a")
+                        .build());
         assertThat(streams.next().getAcknowledgeOutcomes().getRequestIdsList()).containsExactly("a");
     }
 
@@ -160,7 +166,8 @@ class CommandChannelTest {
         Job large = Job.newBuilder()
                 .setName("x".repeat(CommandStreamLimits.STREAMED_REQUEST_BYTES_MAX))
                 .build();
-        assertThat(revision(jobs.submitJob(submission("probe").toBuilder().setJob(large).build())))
+        assertThat(revision(jobs.submitJob(
+                        submission("probe").toBuilder().setJob(large).build())))
                 .isEqualTo(7);
         assertThat(revision(jobs.submitJob(submission("")))).isEqualTo(7);
     }
@@ -194,8 +201,9 @@ class CommandChannelTest {
         server.refusals.add(FakeServer.refusal(ErrorCode.ERROR_CODE_PERMISSION_DENIED));
         streams.opened.get(0).onError(Status.UNAUTHENTICATED.asException());
         assertThat(failure.get(1, TimeUnit.MINUTES))
-                .isInstanceOfSatisfying(SurestateException.class, refused -> assertThat(refused.outcomeUnknown())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        SurestateException.class,
+                        refused -> assertThat(refused.outcomeUnknown()).isTrue());
     }
 
     @Test
@@ -204,7 +212,8 @@ class CommandChannelTest {
         Future<SubmitJobResponse> patient = jobs.withDeadlineAfter(PATIENCE).submitJob(submission("a"));
         StreamedCommand sent = streams.next();
         assertThat(sent.getTimeoutMillis()).isBetween(1L, PATIENCE.toMillis());
-        assertThatThrownBy(() -> revision(jobs.withDeadlineAfter(Duration.ofMillis(100)).submitJob(submission("b"))))
+        assertThatThrownBy(() ->
+                        revision(jobs.withDeadlineAfter(Duration.ofMillis(100)).submitJob(submission("b"))))
                 .hasMessageContaining("DEADLINE_EXCEEDED");
         try (Context.CancellableContext context = Context.current().withCancellation()) {
             Future<SubmitJobResponse> cancelled = context.call(() -> jobs.submitJob(submission("c")));

@@ -1,10 +1,8 @@
 package io.surestate.client;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import io.grpc.BindableService;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
+import io.grpc.BindableService;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -43,6 +41,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** A server on a real port that plays a script: one refusal per call while it has some, then answers. */
 final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
@@ -65,8 +65,9 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
     FakeServer(BindableService... more) {
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .addServices(Stream.of(more).map(BindableService::bindService).toList())
-.addService(this)
+                    .addServices(
+                            Stream.of(more).map(BindableService::bindService).toList())
+                    .addService(this)
                     .addService(new Clock())
                     .addService(new Outcomes())
                     .intercept(new LeaderHeader())

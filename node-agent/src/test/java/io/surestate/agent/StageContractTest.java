@@ -145,7 +145,9 @@ class StageContractTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"ATTACH", "SECRETS"})
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"ATTACH", "SECRETS"})
     void theNextAgentLeavesNothingBehind(Point point) throws IOException {
         killAndRecover(point);
     }

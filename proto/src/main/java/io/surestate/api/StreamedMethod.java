@@ -93,7 +93,8 @@ public record StreamedMethod<Q extends Message, R extends Message>(
 
     /** Empty if the stream does not carry the method. */
     @SuppressWarnings("unchecked") // The same descriptor has the same types.
-    public static <Q extends Message, R extends Message> Optional<StreamedMethod<Q, R>> of(MethodDescriptor<?, ?> method) {
+    public static <Q extends Message, R extends Message> Optional<StreamedMethod<Q, R>> of(
+            MethodDescriptor<?, ?> method) {
         for (StreamedMethod<?, ?> streamed : ALL) {
             if (streamed.method.equals(method)) {
                 return Optional.of((StreamedMethod<Q, R>) streamed);

@@ -2,7 +2,6 @@ package io.surestate.api;
 
 import io.surestate.api.v1.TaskUsage;
 
-
 /** What servers accept as measured use. */
 public final class UsageRules {
     private static final int BYTES_MAX = 256;
@@ -14,6 +13,15 @@ public final class UsageRules {
     public static boolean isValid(TaskUsage usage) {
         return usage.getSerializedSize() <= BYTES_MAX
                 && usage.getDeviceUseMilli() <= WHOLE_MILLI
-                && usage.getCpuMillis() >= 0 && usage.getMeasuredMillis() >= 0 && usage.getMemoryPeakBytes() >= 0 && usage.getMemoryMeanBytes() >= 0 && usage.getDeviceMeasuredMillis() >= 0 && usage.getDeviceUseMilli() >= 0 && usage.getDeviceMemoryPeakBytes() >= 0 && usage.getEnergyJoules() >= 0 && usage.getCpuEnergyJoules() >= 0 && usage.getCpuThrottledMillis() >= 0;
+                && usage.getCpuMillis() >= 0
+                && usage.getMeasuredMillis() >= 0
+                && usage.getMemoryPeakBytes() >= 0
+                && usage.getMemoryMeanBytes() >= 0
+                && usage.getDeviceMeasuredMillis() >= 0
+                && usage.getDeviceUseMilli() >= 0
+                && usage.getDeviceMemoryPeakBytes() >= 0
+                && usage.getEnergyJoules() >= 0
+                && usage.getCpuEnergyJoules() >= 0
+                && usage.getCpuThrottledMillis() >= 0;
     }
 }

@@ -1,7 +1,5 @@
 package io.surestate.server;
 
-import io.surestate.server.transport.commands.CommandsService;
-import java.util.function.Function;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -23,6 +21,7 @@ import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.monitoring.TlsMetrics;
+import io.surestate.server.transport.commands.CommandsService;
 import io.surestate.server.transport.console.WebConsole;
 import io.surestate.server.transport.grpc.GrpcEndpoint;
 import io.surestate.server.transport.grpc.MessageMemoryLimit;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Serves the subsystems' services and routes on the client port and the HTTP port, behind access control. */
@@ -78,11 +78,14 @@ final class TransportAssembly implements AutoCloseable {
                 .map(intercepted)
                 .toList();
         CommandsService commands = new CommandsService(
-                services, replication.core().commit()::together, server.threads().timers("surestate-results", 2));
+                services,
+                replication.core().commit()::together,
+                server.threads().timers("surestate-results", 2));
         grpc = GrpcEndpoint.create(
                 address(String.valueOf(config.self().client())),
                 tls.map(secured -> TlsContexts.grpcServer(secured.clients())),
-                Stream.concat(services.stream(), Stream.of(intercepted.apply(commands))).toList(),
+                Stream.concat(services.stream(), Stream.of(intercepted.apply(commands)))
+                        .toList(),
                 requests,
                 new MessageMemoryLimit(messageBytes));
         List<OidcIssuer> issuers =

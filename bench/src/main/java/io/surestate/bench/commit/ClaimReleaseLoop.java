@@ -15,7 +15,6 @@ import io.surestate.statemachine.state.Amounts;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.util.List;
-
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A worker of a {@link ClosedLoop} that claims its devices in one command if all are free, and releases them in the next. */
@@ -47,7 +46,8 @@ public final class ClaimReleaseLoop implements ClosedLoop.Worker {
         LeaderTarget leader = LeaderTarget.of(api.client());
         List<Node> nodes = api.nodes().getNodesList();
         DeviceSlots slots = new DeviceSlots();
-        return new ClosedLoop(() -> new ClaimReleaseLoop(new Sender(api.client(), leader, style),
+        return new ClosedLoop(() -> new ClaimReleaseLoop(
+                new Sender(api.client(), leader, style),
                 slots.take(devices).stream()
                         .map(slot -> placement(nodes.get(slot.node()), slot.ordinal()))
                         .toList()));
@@ -88,10 +88,11 @@ public final class ClaimReleaseLoop implements ClosedLoop.Worker {
                 .setName(claimed)
                 .build();
         claimed = "";
-        sender.send(LedgerGrpc.getReleaseAllocationsMethod(), request, completion.observer(reply -> reply.getReleased() == placements.size()));
+        sender.send(
+                LedgerGrpc.getReleaseAllocationsMethod(),
+                request,
+                completion.observer(reply -> reply.getReleased() == placements.size()));
     }
-
-    
 
     @Override
     public boolean canStop() {

@@ -1,9 +1,7 @@
 package io.surestate.bench.compare;
 
-import java.util.EnumMap;
-import java.util.Map;
-import io.surestate.bench.commit.CallStyle;
 import com.google.errorprone.annotations.FormatMethod;
+import io.surestate.bench.commit.CallStyle;
 import io.surestate.bench.commit.ClaimReleaseLoop;
 import io.surestate.bench.commit.DeviceSlots;
 import io.surestate.bench.harness.BenchCluster;
@@ -17,9 +15,11 @@ import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -167,12 +167,18 @@ public final class Compare implements Callable<Integer> {
                 }
                 own.forEach((style, turns) -> row(
                         "| Claims and releases/s, devices: %d, in flight: %d, %s | %s | etcd: %s | %.2f |",
-                        shape.devices(), shape.inFlight(), style, summary(turns), summary(peer), rate(turns) / rate(peer)));
+                        shape.devices(),
+                        shape.inFlight(),
+                        style,
+                        summary(turns),
+                        summary(peer),
+                        rate(turns) / rate(peer)));
             }
         }
     }
 
-    private static LedgerTurn ownTurn(ProcessCluster cluster, Api api, Shape shape, CallStyle style) throws InterruptedException {
+    private static LedgerTurn ownTurn(ProcessCluster cluster, Api api, Shape shape, CallStyle style)
+            throws InterruptedException {
         List<ProcessHandle> servers =
                 IntStream.range(0, SERVERS).mapToObj(cluster::serverProcess).toList();
         return LedgerTurn.run(

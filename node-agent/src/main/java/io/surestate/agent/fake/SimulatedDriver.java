@@ -1,6 +1,5 @@
 package io.surestate.agent.fake;
 
-import java.util.ArrayList;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
@@ -10,6 +9,7 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -47,7 +47,10 @@ public final class SimulatedDriver implements TaskDriver {
         Optional<LiveUsage> usage(long nowMillis) {
             return run.deviceUsePercent().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(SimulatedUsage.after(Math.max(0, nowMillis - startMillis), desired, run.deviceUsePercent().getAsInt()));
+                    : Optional.of(SimulatedUsage.after(
+                            Math.max(0, nowMillis - startMillis),
+                            desired,
+                            run.deviceUsePercent().getAsInt()));
         }
 
         boolean isUnchangedAt(long nowMillis) {

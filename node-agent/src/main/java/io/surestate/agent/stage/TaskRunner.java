@@ -1,6 +1,5 @@
 package io.surestate.agent.stage;
 
-import java.util.Iterator;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
@@ -14,6 +13,7 @@ import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,6 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
-import java.util.Collections;
-import java.util.Iterator;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -21,6 +19,8 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import io.surestate.statemachine.state.ReadyReplicas;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -190,7 +190,8 @@ final class UsageTracker {
 
     private void followNodes(ClusterState next, long now) {
         // Entries are immutable and in the order of their names, so most are passed over without a look at them.
-        Iterator<NodeEntry> followed = nodes.isEmpty() ? Collections.emptyIterator() : state.nodes().iterator();
+        Iterator<NodeEntry> followed =
+                nodes.isEmpty() ? Collections.emptyIterator() : state.nodes().iterator();
         for (NodeEntry entry : next.nodes()) {
             if (followed.hasNext() && followed.next().equals(entry)) {
                 continue;

@@ -1,10 +1,10 @@
 package io.surestate.server.api;
 
-import java.util.function.Supplier;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A request's server-side timeout: the caller's deadline minus time for the response, capped by the server's own. */
 public final class RequestDeadline {

@@ -1,7 +1,5 @@
 package io.surestate.statemachine.row;
 
-import io.surestate.statemachine.state.ClusterState;
-import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.surestate.api.v1.Allocation;
@@ -9,20 +7,19 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Ids;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-
 import java.util.List;
 import java.util.Map;
-
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Which rows the changes of one entry touch: live rows by name, history rows with what is written. Not thread-safe. */
 final class TouchedRows implements Change.Visitor<Integer> {
     private static final Value GONE = after -> Optional.empty();
-
 
     /** With the last value where its change has it, which saves looking it up in the state. */
     private final Map<LiveRow, Value> live = new LinkedHashMap<>();

@@ -1,7 +1,5 @@
 package io.surestate.statemachine.state;
 
-import java.util.Collections;
-import java.util.ArrayList;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
@@ -11,7 +9,9 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

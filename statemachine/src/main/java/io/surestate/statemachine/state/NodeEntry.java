@@ -1,6 +1,5 @@
 package io.surestate.statemachine.state;
 
-import java.util.TreeMap;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
 /**

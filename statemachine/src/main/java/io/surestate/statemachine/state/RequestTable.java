@@ -108,7 +108,8 @@ record RequestTable(
                 more,
                 before.getExpiresMillis() == expiry.millis
                         ? expiries
-                        : expiries.minus(new Expiry(before.getExpiresMillis(), key)).plus(expiry),
+                        : expiries.minus(new Expiry(before.getExpiresMillis(), key))
+                                .plus(expiry),
                 perOwner.plus(Owner.of(key), count.plus(before, -1, sizeBefore)),
                 bytes + size - sizeBefore);
     }

@@ -74,9 +74,10 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     @Override
     public ClusterState allocationRemoved(Change.AllocationRemoved change) {
         Allocation gone = change.allocation();
-        boolean spare = gone.hasTask() && state.allocation(gone.getNode(), gone.getId())
-                .filter(AllocationStates::isSpare)
-                .isPresent();
+        boolean spare = gone.hasTask()
+                && state.allocation(gone.getNode(), gone.getId())
+                        .filter(AllocationStates::isSpare)
+                        .isPresent();
         return spares(gone, spare ? -1 : 0).with(state.nodeTable().without(gone));
     }
 

@@ -1,7 +1,5 @@
 package io.surestate.statemachine.state;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Hold;
@@ -10,7 +8,9 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.RequestOutcome;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Builds a state from stored entities. Used by one thread, once. */
@@ -43,7 +43,9 @@ public final class StateLoader {
     }
 
     public void add(Allocation allocation) {
-        allocations.computeIfAbsent(allocation.getNode(), node -> new ArrayList<>()).add(allocation);
+        allocations
+                .computeIfAbsent(allocation.getNode(), node -> new ArrayList<>())
+                .add(allocation);
         if (AllocationStates.isSpare(allocation)) {
             spares.merge(allocation.getTask().getJobUid(), 1, Integer::sum);
         }

@@ -1,6 +1,5 @@
 package io.surestate.statemachine.store;
 
-import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -24,6 +23,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
@@ -128,7 +128,7 @@ final class RocksHandles implements AutoCloseable {
     private static ColumnFamilyOptions withInsertHints() {
         // The Java binding has no setter for this option.
         Properties option = new Properties();
-        option.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix."+INSERT_HINT_BYTES);
+        option.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix." + INSERT_HINT_BYTES);
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(option));
     }
 

@@ -1,7 +1,5 @@
 package io.surestate.statemachine.store;
 
-import org.rocksdb.RocksDBException;
-import org.rocksdb.ColumnFamilyHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
 
 class RocksStateStoreTest extends StateStoreContract {
     @Override

@@ -3,6 +3,11 @@ package io.surestate.testkit.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import io.grpc.Channel;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.surestate.api.limits.CommandStreamLimits;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.CommandsGrpc;
 import io.surestate.api.v1.ErrorCode;
@@ -17,10 +22,6 @@ import io.surestate.api.v1.StreamedResult;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
-import io.grpc.Channel;
-import io.grpc.StatusException;
-import io.grpc.stub.BlockingClientCall;
-import io.surestate.api.limits.CommandStreamLimits;
 import io.surestate.client.ClusterClient;
 import io.surestate.testkit.cluster.Api;
 import java.nio.file.Path;
@@ -57,7 +58,8 @@ class CommandStreamTest {
         cluster.close();
     }
 
-    private static BlockingClientCall<StreamCommandsRequest, StreamCommandsResponse> open(Channel channel) throws Exception {
+    private static BlockingClientCall<StreamCommandsRequest, StreamCommandsResponse> open(Channel channel)
+            throws Exception {
         var stream = CommandsGrpc.newBlockingV2Stub(channel)
                 .withDeadlineAfter(SecuredCluster.PATIENCE)
                 .streamCommands();
@@ -67,7 +69,8 @@ class CommandStreamTest {
 
     /** Returns the results in the order of the commands. */
     private static List<StreamedResult> exchange(
-            BlockingClientCall<StreamCommandsRequest, StreamCommandsResponse> stream, List<StreamedCommand.Builder> commands)
+            BlockingClientCall<StreamCommandsRequest, StreamCommandsResponse> stream,
+            List<StreamedCommand.Builder> commands)
             throws Exception {
         StreamCommandsRequest.Builder message = StreamCommandsRequest.newBuilder();
         commands.forEach(command -> message.addCommands(command.setSequence(message.getCommandsCount())));
@@ -89,7 +92,9 @@ class CommandStreamTest {
 
     private static StreamedCommand.Builder release(String id) {
         return StreamedCommand.newBuilder()
-                .setReleaseAllocations(ReleaseAllocationsRequest.newBuilder().setHeader(header(id)).setName("none"));
+                .setReleaseAllocations(ReleaseAllocationsRequest.newBuilder()
+                        .setHeader(header(id))
+                        .setName("none"));
     }
 
     private static RequestHeader.Builder header(String id) {
@@ -103,7 +108,11 @@ class CommandStreamTest {
         var stream = open(cluster.withToken(cluster.follower(), token));
         List<StreamedResult> results = exchange(
                 stream,
-                List.of(submit("own", "vision"), submit("foreign", "speech"), release("r"), StreamedCommand.newBuilder()));
+                List.of(
+                        submit("own", "vision"),
+                        submit("foreign", "speech"),
+                        release("r"),
+                        StreamedCommand.newBuilder()));
         assertThat(results)
                 .extracting(result -> result.getError().getCode())
                 .containsExactly(
@@ -113,20 +122,30 @@ class CommandStreamTest {
                         ErrorCode.ERROR_CODE_UNSUPPORTED);
         Job job = results.get(0).getSubmitJob().getJob();
         assertThat(job.getPrincipal()).isEqualTo("erin");
-        assertThat(exchange(stream, List.of(submit("own", "vision"))).get(0).getSubmitJob().getJob().getUid())
+        assertThat(exchange(stream, List.of(submit("own", "vision")))
+                        .get(0)
+                        .getSubmitJob()
+                        .getJob()
+                        .getUid())
                 .isEqualTo(job.getUid());
         exchange(
                 stream,
                 List.of(StreamedCommand.newBuilder()
-                        .setAcknowledgeOutcomes(AcknowledgeOutcomesRequest.newBuilder().addRequestIds("own"))));
-        assertThat(exchange(stream, List.of(submit("own", "vision"))).get(0).getError().getCode())
+                        .setAcknowledgeOutcomes(
+                                AcknowledgeOutcomesRequest.newBuilder().addRequestIds("own"))));
+        assertThat(exchange(stream, List.of(submit("own", "vision")))
+                        .get(0)
+                        .getError()
+                        .getCode())
                 .isEqualTo(ErrorCode.ERROR_CODE_REQUEST_ACKNOWLEDGED);
         await().atMost(SecuredCluster.PATIENCE)
-                .untilAsserted(() -> assertThat(cluster.ssctl(cluster.bootstrapToken, "audit").out())
+                .untilAsserted(() -> assertThat(
+                                cluster.ssctl(cluster.bootstrapToken, "audit").out())
                         .containsPattern("erin .*SubmitJob .*own")
                         .containsPattern("erin .*ReleaseAllocations"));
 
-        assertThat(cluster.ssctl(cluster.bootstrapToken, "token revoke erin").exitCode()).isZero();
+        assertThat(cluster.ssctl(cluster.bootstrapToken, "token revoke erin").exitCode())
+                .isZero();
         assertThatThrownBy(stream::read).hasMessageContaining("of erin is revoked");
     }
 
@@ -138,12 +157,17 @@ class CommandStreamTest {
             String prefix = "m" + round + "-";
             List<StreamedResult> results = exchange(
                     stream,
-                    IntStream.range(0, CommandStreamLimits.COMMANDS_MAX).mapToObj(i -> release(prefix + i)).toList());
+                    IntStream.range(0, CommandStreamLimits.COMMANDS_MAX)
+                            .mapToObj(i -> release(prefix + i))
+                            .toList());
             assertThat(results).allMatch(StreamedResult::hasReleaseAllocations);
-            assertThat(results.stream().map(result -> result.getReleaseAllocations().getRevision()).distinct())
+            assertThat(results.stream()
+                            .map(result -> result.getReleaseAllocations().getRevision())
+                            .distinct())
                     .hasSizeLessThan(100);
         }
-        stream.write(StreamCommandsRequest.newBuilder().addCommands(release("last")).build());
+        stream.write(
+                StreamCommandsRequest.newBuilder().addCommands(release("last")).build());
         stream.halfClose();
         StreamCommandsResponse last = stream.read();
         assertThat(last.getResults(0).hasReleaseAllocations()).isTrue();
@@ -172,7 +196,11 @@ class CommandStreamTest {
             open(channel);
         }
         assertThatThrownBy(() -> open(channel)).hasMessageContaining("auth.streamsPerPrincipal");
-        assertThat(SecuredCluster.call(channel, WatchGrpc.getWatchChangesMethod(), WatchRequest.newBuilder().setInitialList(true).build()).isOk())
+        assertThat(SecuredCluster.call(
+                                channel,
+                                WatchGrpc.getWatchChangesMethod(),
+                                WatchRequest.newBuilder().setInitialList(true).build())
+                        .isOk())
                 .isTrue();
     }
 
@@ -183,7 +211,8 @@ class CommandStreamTest {
         AtomicBoolean enough = new AtomicBoolean();
         Map<String, String> uids = new ConcurrentHashMap<>();
         try (SecuredCluster own = new SecuredCluster(directory);
-                Api api = new Api(own.layout.endpoints(), own.layout.pki().token(own.bootstrapToken), SecuredCluster.PATIENCE)) {
+                Api api = new Api(
+                        own.layout.endpoints(), own.layout.pki().token(own.bootstrapToken), SecuredCluster.PATIENCE)) {
             List<Future<Integer>> callers = IntStream.range(0, 16)
                     .mapToObj(caller -> threads.submit(submissions(api.client(), "c" + caller, uids, enough)))
                     .toList();
@@ -197,7 +226,8 @@ class CommandStreamTest {
                 submitted += caller.get();
             }
             assertThat(uids).hasSize(submitted);
-            uids.forEach((name, uid) -> assertThat(api.job(name).getJob().getUid()).isEqualTo(uid));
+            uids.forEach(
+                    (name, uid) -> assertThat(api.job(name).getJob().getUid()).isEqualTo(uid));
         } finally {
             threads.shutdownNow();
         }
@@ -214,7 +244,9 @@ class CommandStreamTest {
                         .build();
                 uids.put(
                         request.getJob().getName(),
-                        client.call(JobsGrpc.getSubmitJobMethod(), request, SecuredCluster.PATIENCE).getJob().getUid());
+                        client.call(JobsGrpc.getSubmitJobMethod(), request, SecuredCluster.PATIENCE)
+                                .getJob()
+                                .getUid());
             }
             return count;
         };

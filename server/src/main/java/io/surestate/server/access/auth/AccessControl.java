@@ -64,7 +64,8 @@ public final class AccessControl implements ServerInterceptor {
                 jobs::identify,
                 System::currentTimeMillis);
         this.limits = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
-        this.commandStreams = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
+        this.commandStreams =
+                new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
         this.auditLog = auditLog;
         this.executor = executor;
         this.anonymousHealthChecks = config.anonymousHealthChecks();

@@ -1,7 +1,5 @@
 package io.surestate.server.subsystem.scheduling;
 
-import java.util.TreeSet;
-import java.util.Set;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
@@ -13,7 +11,9 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A gang that should migrate off some of its allocations.
@@ -36,8 +36,11 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
         TreeMap<String, Cause> causes = new TreeMap<>();
         Set<String> affected = new TreeSet<>(telemetry.underSeverePressure());
         affected.addAll(state.nodesWithQuarantines());
-        state.cordonedNodes().stream().filter(NodeEntry::draining).forEach(node -> affected.add(node.node().getName()));
-        for (NodeEntry node : affected.stream().flatMap(name -> state.node(name).stream()).toList()) {
+        state.cordonedNodes().stream()
+                .filter(NodeEntry::draining)
+                .forEach(node -> affected.add(node.node().getName()));
+        for (NodeEntry node :
+                affected.stream().flatMap(name -> state.node(name).stream()).toList()) {
             Optional<String> severePressure =
                     telemetry.severePressure(node.node().getName());
             for (Allocation allocation : node.allocations()) {

@@ -46,7 +46,9 @@ final class CommandCall<Q extends Message, R extends Message> extends ServerCall
             listener.onHalfClose();
         } catch (RuntimeException bug) {
             LOG.error("Internal error while starting a streamed command", bug);
-            new Refused(Refused.detail(ErrorCode.ERROR_CODE_INTERNAL, "internal error: " + bug.getClass().getSimpleName())
+            new Refused(Refused.detail(
+                                    ErrorCode.ERROR_CODE_INTERNAL,
+                                    "internal error: " + bug.getClass().getSimpleName())
                             .setOutcomeUnknown(true)
                             .build())
                     .close(this);

@@ -74,9 +74,10 @@ final class CommandStream extends ServerCall.Listener<StreamCommandsRequest> {
         }
         StreamedResult unknown = StreamedResult.newBuilder()
                 .setSequence(command.getSequence())
-                .setError(Refused.detail(
-                        ErrorCode.ERROR_CODE_UNSUPPORTED,
-                        "request: none that this server takes in a stream (expected: a field of StreamedCommand, or a unary call)"))
+                .setError(
+                        Refused.detail(
+                                ErrorCode.ERROR_CODE_UNSUPPORTED,
+                                "request: none that this server takes in a stream (expected: a field of StreamedCommand, or a unary call)"))
                 .build();
         return CompletableFuture.completedFuture(new Answer(unknown, new Metadata(), () -> {}));
     }

@@ -126,8 +126,13 @@ final class ResultSender {
         }
         StreamCommandsResponse.Builder response = StreamCommandsResponse.newBuilder();
         batch.forEach(answer -> response.addResults(answer.result()));
-        batch.stream().filter(answer -> !answer.result().hasError()).findFirst().map(Answer::headers).ifPresent(headers -> response.setHistoryId(Objects.requireNonNullElse(headers.get(Headers.HISTORY_ID), ""))
-                .setLeader(Objects.requireNonNullElse(headers.get(Headers.LEADER), "")));
+        batch.stream()
+                .filter(answer -> !answer.result().hasError())
+                .findFirst()
+                .map(Answer::headers)
+                .ifPresent(headers -> response.setHistoryId(
+                                Objects.requireNonNullElse(headers.get(Headers.HISTORY_ID), ""))
+                        .setLeader(Objects.requireNonNullElse(headers.get(Headers.LEADER), "")));
         call.sendMessage(response.build());
         advance();
     }

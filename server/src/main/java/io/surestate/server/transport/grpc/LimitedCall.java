@@ -1,6 +1,5 @@
 package io.surestate.server.transport.grpc;
 
-import io.surestate.api.limits.CommandStreamLimits;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -10,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.CommandStreamLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.api.MalformedRequests;
 import io.surestate.server.error.Refused;

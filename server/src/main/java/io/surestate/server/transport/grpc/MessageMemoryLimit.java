@@ -1,6 +1,5 @@
 package io.surestate.server.transport.grpc;
 
-import io.surestate.api.v1.CommandsGrpc;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -8,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
+import io.surestate.api.v1.CommandsGrpc;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 

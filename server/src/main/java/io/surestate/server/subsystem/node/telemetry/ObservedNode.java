@@ -25,12 +25,12 @@ final class ObservedNode {
 
     private NodePressure nodePressure = NodePressure.NONE;
     private long heardNanos;
-    
+
     private Map<String, Long> caps = Map.of();
     private NodeImages images = NodeImages.getDefaultInstance();
 
     synchronized void heard(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
-        
+
         if (!window.fits(telemetry)) {
             window = new TelemetryWindow(telemetry);
         }

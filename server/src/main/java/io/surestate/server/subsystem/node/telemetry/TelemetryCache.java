@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.node.telemetry;
 
-import java.util.EnumMap;
 import io.surestate.api.v1.EnforcedCap;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
@@ -13,6 +12,7 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +65,8 @@ public final class TelemetryCache implements NodeSignals {
     public void heard(String node, Telemetry telemetry, List<LiveUsage> usage) {
         ObservedNode observed = observed(node);
         observed.heard(telemetry, usage, monotonicNanos.getAsLong());
-        observed.severePressure().ifPresentOrElse(why -> severePressure.put(node, why), () -> severePressure.remove(node));
+        observed.severePressure()
+                .ifPresentOrElse(why -> severePressure.put(node, why), () -> severePressure.remove(node));
     }
 
     private ObservedNode observed(String node) {
@@ -184,7 +185,8 @@ public final class TelemetryCache implements NodeSignals {
     /** The next nodes by name. */
     public List<NodeTelemetry> after(String node, int most) {
         List<NodeTelemetry> reported = new ArrayList<>();
-        for (Map.Entry<String, ObservedNode> entry : inOrder.tailMap(node, false).entrySet()) {
+        for (Map.Entry<String, ObservedNode> entry :
+                inOrder.tailMap(node, false).entrySet()) {
             if (reported.size() == most) {
                 break;
             }

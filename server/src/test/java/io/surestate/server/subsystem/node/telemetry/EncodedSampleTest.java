@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.Telemetry;
 import java.util.List;
