@@ -237,6 +237,7 @@ public final class Step {
                     startLocal(journal, encoded, whole);
                     feeds.add(InputFeed.local(program(), journal.id()));
                 } else {
+                    journal.keepDirectory();
                     RemoteTasks remote = remote(shares.get(node), journal);
                     stops.add(remote::stop);
                     results.add(CompletableFuture.supplyAsync(

@@ -28,6 +28,7 @@ final class StepJournal {
     private final InstantSource time;
     private final int number;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile boolean keepsDirectory;
 
     /** Claims the next number. */
     StepJournal(JobAllocation job, Slots slots, InstantSource time) throws IOException {
@@ -100,6 +101,14 @@ final class StepJournal {
         }
     }
 
+    /**
+     * Leaves the empty directory after the end, for a step that has directories on other nodes. An srun of 0.4.0 takes the
+     * lowest number without a directory here, and those nodes would answer it with this step's exit code.
+     */
+    void keepDirectory() {
+        keepsDirectory = true;
+    }
+
     void cancel() {
         log("cancel");
     }
@@ -112,10 +121,13 @@ final class StepJournal {
         log("end", exitCode);
         boolean unused = file(PIDS_FILE).toFile().length() == 0 || Files.exists(file(TERMINAL_FILE));
         Stream<String> rest =
-                Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE, "");
+                Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
         Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
                 .map(name -> file(name).toFile())
                 .forEach(File::delete);
+        if (unused && !keepsDirectory) {
+            file("").toFile().delete();
+        }
     }
 
     /** A step runs also if it cannot be recorded. */
