@@ -77,7 +77,7 @@ public final class Gang {
         commitCheckpoint(txn, entry(txn, uid));
         JobEntry entry = entry(txn, uid);
         if (!startedBefore && entry.allStarted() && phase(entry) == JobPhase.JOB_PHASE_RUNNING) {
-            started(txn, entry.job());
+            started(txn, entry);
         }
         if (entry.allFinal()) {
             PrologFailures.attemptEnded(txn, entry);
@@ -193,7 +193,8 @@ public final class Gang {
         edit.commit();
     }
 
-    private static void started(StateTransaction txn, Job job) {
+    private static void started(StateTransaction txn, JobEntry entry) {
+        Job job = entry.job();
         JobEdit edit = new JobEdit(txn, job);
         if (job.getStatus().getStartedMillis() == 0) {
             edit.status().setStartedMillis(txn.timestampMillis());
@@ -201,6 +202,7 @@ public final class Gang {
         if (job.getStatus().getRunStartedMillis() == 0) {
             // Tasks that join later do not begin another run.
             edit.status().setRunStartedMillis(Math.max(1, txn.timestampMillis()));
+            NodeWaits.beginWithRun(txn, entry, edit.status());
             if (txn.hasLevel(FeatureLevels.PROGRAM_TIME) && job.getStatus().getExpiresMillis() != 0) {
                 edit.status().setExpiresMillis(txn.timeMillis() + job.getSpec().getTimeLimitMillis());
             }

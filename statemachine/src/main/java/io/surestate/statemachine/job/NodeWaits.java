@@ -1,5 +1,7 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.Task;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
@@ -19,16 +21,39 @@ public final class NodeWaits {
     public static void begin(StateTransaction txn, String node) {
         for (Job job : runningOn(txn, node)) {
             JobEdit edit = new JobEdit(txn, job);
-            if (indexOfOpen(edit.status(), node) < 0 && makeRoom(edit.status())) {
-                long silent =
-                        txn.state().node(node).orElseThrow().node().getStatus().getSuspectedMillis();
-                edit.status()
-                        .addNodeWaits(NodeWait.newBuilder()
-                                .setNode(node)
-                                .setSinceMillis(silent == 0 ? txn.timestampMillis() : silent));
+            if (open(txn, edit.status(), node)) {
                 edit.commit();
             }
         }
+    }
+
+    /** Begins the waits of a run whose last task starts when the node of another is lost already. */
+    static void beginWithRun(StateTransaction txn, JobEntry job, JobStatus.Builder status) {
+        if (!txn.hasLevel(FeatureLevels.RUN_RECORDS)) {
+            return;
+        }
+        for (Task task : job.tasks()) {
+            if (isLost(txn, task.getNode())
+                    && txn.state().allocation(task.getNode(), task.getAllocationId()).filter(TaskReports::mayRun).isPresent()) {
+                var unused = open(txn, status, task.getNode());
+            }
+        }
+    }
+
+    private static boolean isLost(StateTransaction txn, String node) {
+        return txn.state().node(node)
+                .filter(entry -> entry.node().getStatus().getState() == NodeState.NODE_STATE_LOST)
+                .isPresent();
+    }
+
+    /** Returns whether it has added a wait. */
+    private static boolean open(StateTransaction txn, JobStatus.Builder status, String node) {
+        if (indexOfOpen(status, node) >= 0 || !makeRoom(status)) {
+            return false;
+        }
+        long silent = txn.state().node(node).orElseThrow().node().getStatus().getSuspectedMillis();
+        status.addNodeWaits(NodeWait.newBuilder().setNode(node).setSinceMillis(silent == 0 ? txn.timestampMillis() : silent));
+        return true;
     }
 
     /** Ends the waits for a node that is back. */

@@ -67,8 +67,8 @@ public final class LossRules {
     /** Takes the state after the newest entry, and returns what is wrong with its live jobs. */
     public Optional<String> check(ClusterState state) {
         for (JobEntry entry : state.jobs()) {
-            if (entry.job().getStatus().getRunStartedMillis() != 0
-                    && entry.tasks().stream().anyMatch(task -> runsOnLostNode(state, task))) {
+            long started = entry.job().getStatus().getRunStartedMillis();
+            if (started != 0 && started < nowMillis() && entry.tasks().stream().anyMatch(task -> runsOnLostNode(state, task))) {
                 waited.computeIfAbsent(entry.job().getUid(), first -> new TreeSet<>())
                         .add(nowMillis() - 1);
             }

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.usage;
 
+import io.surestate.api.v1.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.within;
@@ -177,6 +178,23 @@ class LossReportTest {
         assertThat(seconds("a"))
                 .containsOnly(entry("LOST_WORK", waiting.get("WORK")), entry("LOST_NODE", waiting.get("LOST_NODE")));
         assertAgreement();
+    }
+
+    @Test
+    void aRunThatStartsWithATaskOnALostNodeWaitsFromItsStart() {
+        cluster.startingNoTasks();
+        submit("a", "j", 2, spec -> {});
+        Map<Boolean, List<Task>> tasks = cluster.tasks("j").stream()
+                .collect(Collectors.partitioningBy(task -> task.getNode().equals("n1")));
+        cluster.report(tasks.get(true), report -> report.setState(TaskState.TASK_STATE_RUNNING));
+        cluster.silence("n1");
+        cluster.advanceSeconds(50);
+        cluster.report(tasks.get(false), report -> report.setState(TaskState.TASK_STATE_RUNNING));
+        cluster.advanceSeconds(10);
+
+        cluster.cancel("j");
+
+        assertThat(seconds("a")).containsEntry("LOST_NODE", 16L * 10).doesNotContainKeys("WORK", "LOST_WORK");
     }
 
     @ParameterizedTest
