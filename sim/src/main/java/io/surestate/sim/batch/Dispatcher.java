@@ -8,7 +8,7 @@ public interface Dispatcher {
     /** Processors in all, at least 1. */
     int total();
 
-    /** Processors that nobody has. */
+    /** The number of free processors. */
     int free();
 
     /** Jobs that were submitted and have not started. */

@@ -8,7 +8,7 @@ public interface Machine extends Capacity {
     /** Processors in all, at least 1. */
     int total();
 
-    /** Processors that nobody has. */
+    /** The number of free processors. */
     int free();
 
     /** A job that was taken ended. */

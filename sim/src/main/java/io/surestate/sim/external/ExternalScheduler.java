@@ -14,7 +14,7 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 
 /**
- * One run of a user's scheduler on a virtual cluster. It is told what has changed, as by a watch, and the ledger checks its plans. A
+ * One run of a user's scheduler on a virtual cluster. It receives the changes as from a watch, and the ledger checks its plans. A
  * method throws {@link SchedulerFailure} if the run cannot go on. Not thread-safe.
  */
 public final class ExternalScheduler implements AutoCloseable {

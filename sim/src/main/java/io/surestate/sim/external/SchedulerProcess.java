@@ -1,5 +1,8 @@
 package io.surestate.sim.external;
 
+import io.surestate.api.Ranges;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import io.surestate.api.FramedChannel;
 import io.surestate.api.v1.SchedulerMessage;
 import io.surestate.api.v1.SimulatorMessage;
@@ -17,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class SchedulerProcess implements AutoCloseable {
     private static final long CONNECT_SECONDS_MAX = 300;
     private static final long EXIT_SECONDS_MAX = 10;
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
 
     private final Process process;
     private final FramedChannel channel;
@@ -59,11 +63,27 @@ final class SchedulerProcess implements AutoCloseable {
     }
 
     SchedulerMessage read(SchedulerMessage.MessageCase... expected) {
+        return read(ANSWER_TIMEOUT, expected);
+    }
+
+    SchedulerMessage read(Duration timeout, SchedulerMessage.MessageCase... expected) {
+        CompletableFuture<Boolean> late = new CompletableFuture<>();
+        var unused = late.completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS).thenAccept(timedOut -> {
+            if (timedOut) {
+                closeQuietly(channel);
+            }
+        });
         SchedulerMessage message;
         try {
             message = channel.read(SchedulerMessage.parser()).orElseThrow(EOFException::new);
         } catch (IOException broken) {
+            if (late.getNow(false)) {
+                kill(process);
+                throw new SchedulerFailure("did not answer within " + Ranges.describe(timeout.toMillis()) + " (expected: a function that returns)");
+            }
             throw new SchedulerFailure(end(process) + " during the run");
+        } finally {
+            late.complete(false);
         }
         if (!List.of(expected).contains(message.getMessageCase())) {
             throw new SchedulerFailure("sent " + message.getMessageCase() + " (expected: " + List.of(expected) + ")");
@@ -88,9 +108,13 @@ final class SchedulerProcess implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
+        kill(process);
+        return "stopped answering";
+    }
+
+    private static void kill(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
-        return "stopped answering";
     }
 
     private static void closeQuietly(AutoCloseable socket) {
