@@ -47,7 +47,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             arity = "1",
             paramLabel = "true|false",
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
-    private Optional<Boolean> userFairShare = Optional.empty();
+    private Optional<String> userFairShare = Optional.empty();
 
     @Option(
             names = "--strict-slurm",
@@ -55,7 +55,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             paramLabel = "true|false",
             description =
                     "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
-    private Optional<Boolean> strictSlurm = Optional.empty();
+    private Optional<String> strictSlurm = Optional.empty();
 
     @Option(
             names = "--limit-external-schedulers",
@@ -78,6 +78,8 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         Optional<Boolean> limited = limitExternalSchedulers.map(text -> truth("--limit-external-schedulers", text));
+        Optional<Boolean> fairToUsers = userFairShare.map(text -> truth("--user-fair-share", text));
+        Optional<Boolean> strict = strictSlurm.map(text -> truth("--strict-slurm", text));
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -89,8 +91,8 @@ public final class QueueSettingsCommand extends ClusterCommand {
         if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel.isPresent()) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
-            userFairShare.ifPresent(changed::setUserFairShare);
-            strictSlurm.ifPresent(changed::setStrictSlurm);
+            fairToUsers.ifPresent(changed::setUserFairShare);
+            strict.ifPresent(changed::setStrictSlurm);
             limited.ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
