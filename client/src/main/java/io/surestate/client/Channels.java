@@ -31,13 +31,15 @@ final class Channels implements AutoCloseable {
     private static final int CLOSE_MILLIS_MAX = 500;
 
     private final EventLoopGroup eventLoop;
-    private final Map<Endpoint, ManagedChannel> channels = new HashMap<>();
-    private final Map<Endpoint, CommandChannel> commandChannels = new HashMap<>();
+    private final Map<Endpoint, Connection> connections = new HashMap<>();
     private final Credentials credentials;
     private final ClientClock clock;
     private long reloadedNanos;
     private Optional<X509Certificate> presented;
     private boolean closed;
+
+    /** @param calls {@code commands} with the credentials' token */
+    private record Connection(ManagedChannel channel, CommandChannel commands, Channel calls) {}
 
     Channels(int threads, Credentials credentials, ClientClock clock) {
         this.credentials = credentials;
@@ -49,23 +51,31 @@ final class Channels implements AutoCloseable {
     }
 
     /** The channel to {@code endpoint}, ready to connect at once even if it just failed. */
-    synchronized ManagedChannel to(Endpoint endpoint) {
+    ManagedChannel to(Endpoint endpoint) {
+        return connection(endpoint).channel();
+    }
+
+    /** As {@link #to}, with the credentials' token, and with concurrent commands on one stream. */
+    Channel forCalls(Endpoint endpoint) {
+        return connection(endpoint).calls();
+    }
+
+    private synchronized Connection connection(Endpoint endpoint) {
         if (closed) {
             throw new IllegalStateException("client: closed (expected: open)");
         }
         credentials.store().ifPresent(this::followCertificates);
-        ManagedChannel channel = channels.computeIfAbsent(endpoint, this::open);
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
+        Connection connection = connections.computeIfAbsent(endpoint, this::newConnection);
+        if (connection.channel().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            connection.channel().resetConnectBackoff();
         }
-        return channel;
+        return connection;
     }
 
-    /** As {@link #to}, with the credentials' token, and with concurrent commands on one stream. */
-    synchronized Channel forCalls(Endpoint endpoint) {
-        ManagedChannel channel = to(endpoint);
-        return credentials.authenticate(
-                commandChannels.computeIfAbsent(endpoint, first -> new CommandChannel(channel, eventLoop.next())));
+    private Connection newConnection(Endpoint endpoint) {
+        ManagedChannel channel = open(endpoint);
+        CommandChannel commands = new CommandChannel(channel, eventLoop.next());
+        return new Connection(channel, commands, credentials.authenticate(commands));
     }
 
     /** Starts to connect, without waiting; true if the connection is ready already. */
@@ -74,8 +84,8 @@ final class Channels implements AutoCloseable {
     }
 
     synchronized boolean isConnected(Endpoint endpoint) {
-        ManagedChannel channel = channels.get(endpoint);
-        return channel != null && channel.getState(false) == ConnectivityState.READY;
+        Connection connection = connections.get(endpoint);
+        return connection != null && connection.channel().getState(false) == ConnectivityState.READY;
     }
 
     /** A connection keeps the identity of its handshake, so calls after a renewal get a new one. Open calls go on. */
@@ -86,8 +96,10 @@ final class Channels implements AutoCloseable {
         }
         if (!presented.equals(store.certificate())) {
             presented = store.certificate();
-            channels.values().forEach(ManagedChannel::enterIdle);
-            commandChannels.values().forEach(CommandChannel::retireStream);
+            for (Connection connection : connections.values()) {
+                connection.channel().enterIdle();
+                connection.commands().retireStream();
+            }
         }
     }
 
@@ -113,7 +125,7 @@ final class Channels implements AutoCloseable {
             return;
         }
         closed = true;
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        connections.values().forEach(connection -> connection.channel().shutdownNow());
         eventLoop.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS_MAX);
     }
 }

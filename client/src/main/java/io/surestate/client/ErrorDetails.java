@@ -39,11 +39,7 @@ public final class ErrorDetails {
 
     /** The failure of a unary call that the server refused so. */
     static StatusRuntimeException toGrpc(ErrorDetail detail) {
-        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
-                .setCode(ErrorCodes.grpcCode(detail.getCode()).value())
-                .setMessage(ErrorCodes.shortName(detail.getCode()) + ": " + detail.getMessage())
-                .addDetails(Any.pack(detail))
-                .build());
+        return ErrorCodes.toGrpc(detail, ErrorCodes.describe(detail));
     }
 
     /** With one request id the servers give one answer, so a refusal of its content settles earlier doubt. */

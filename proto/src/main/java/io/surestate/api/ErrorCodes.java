@@ -1,5 +1,9 @@
 package io.surestate.api;
 
+import io.surestate.api.v1.ErrorDetail;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.StatusRuntimeException;
+import com.google.protobuf.Any;
 import io.grpc.Status;
 import io.surestate.api.v1.ErrorCategory;
 import io.surestate.api.v1.ErrorCode;
@@ -75,6 +79,20 @@ public final class ErrorCodes {
             case ERROR_CODE_RESOURCE_EXHAUSTED -> Status.Code.RESOURCE_EXHAUSTED;
             case ERROR_CODE_INTERNAL, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED -> Status.Code.INTERNAL;
         };
+    }
+
+    /** Returns the failure of a call that is refused with this detail, which travels in its trailers. */
+    public static StatusRuntimeException toGrpc(ErrorDetail detail, String description) {
+        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+                .setCode(grpcCode(detail.getCode()).value())
+                .setMessage(description)
+                .addDetails(Any.pack(detail))
+                .build());
+    }
+
+    /** Returns the description of that failure's status, such as {@code NOT_FOUND: job: train}. */
+    public static String describe(ErrorDetail detail) {
+        return shortName(detail.getCode()) + ": " + detail.getMessage();
     }
 
     /** {@code ERROR_CODE_NOT_FOUND} as people read it: {@code NOT_FOUND}. */

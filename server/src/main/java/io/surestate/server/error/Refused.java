@@ -2,7 +2,7 @@ package io.surestate.server.error;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.rpc.Status;
+
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
@@ -101,14 +101,9 @@ public final class Refused extends RuntimeException {
      * would hear of a broken answer instead of the refusal.
      */
     public StatusRuntimeException toGrpc() {
-        String status = ErrorCodes.shortName(detail.getCode()) + ": " + detail.getMessage();
-        return StatusProto.toStatusRuntimeException(Status.newBuilder()
-                .setCode(ErrorCodes.grpcCode(detail.getCode()).value())
-                .setMessage(HeaderText.cut(status, STATUS_BYTES_MAX))
-                .addDetails(Any.pack(detail.toBuilder()
-                        .setMessage(HeaderText.cut(detail.getMessage(), DETAIL_BYTES_MAX))
-                        .build()))
-                .build());
+        return ErrorCodes.toGrpc(
+                detail.toBuilder().setMessage(HeaderText.cut(detail.getMessage(), DETAIL_BYTES_MAX)).build(),
+                HeaderText.cut(ErrorCodes.describe(detail), STATUS_BYTES_MAX));
     }
 
     /** Ends a call that no service has seen. */
