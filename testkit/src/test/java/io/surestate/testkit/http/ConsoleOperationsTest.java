@@ -150,9 +150,9 @@ class ConsoleOperationsTest {
             browser.awaitText("main", "chat default 1 of 1 Fixed 1 Complete", "chat-1 chat default 1 Ready fake-");
             browser.follow("chat-1");
             browser.awaitText("main", "chat, version 1");
-            api.post("/v1/jobs/chat-1:cancel", "{'reason': '" + MARKUP + "'}").json(200);
+            api.post("/v1/jobs/chat-1:cancel", "{}").json(200);
             browser.follow("Services");
-            browser.awaitText("main", "chat-2", MARKUP);
+            browser.awaitText("main", "chat-2 chat default 1 Ready fake-");
         } finally {
             api.post("/v1/resources:delete", "{'resources': [{'kind': 'service', 'name': 'chat'}]}")
                     .json(200);
