@@ -37,8 +37,17 @@ def submit(number):
         return error.code
 
 
+def misuse(method):
+    try:
+        return connection.call(method, message("SubmitJobRequest"))
+    except (TypeError, ValueError) as error:
+        return str(error)
+
+
 # Each name comes twice. Goes on until the stream has carried everything, if the servers have it.
 with Connection() as connection, ThreadPoolExecutor(16) as threads:
+    assert misuse("Jobs/Submit").startswith("method: 'Jobs/Submit' (expected:")
+    assert misuse("Jobs/CancelJob") == "request: SubmitJobRequest (expected: CancelJobRequest for Jobs/CancelJob)"
     outcomes = collections.Counter()
     deadline = time.monotonic() + 120
     while not outcomes or (sys.argv[1] == "stream" and len(streamed) < 2 and time.monotonic() < deadline):

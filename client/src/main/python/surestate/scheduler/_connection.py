@@ -16,7 +16,7 @@ from typing import Any
 from .._client import _default_token
 from .._errors import SurestateError
 from .._transport import _NO_VERDICT
-from ._proto import Message, grpc, message
+from ._proto import Message, check_request, grpc, message
 from ._server import Metadata, Server
 from ._stream import FIELDS, REQUEST_BYTES_MAX, CommandStream
 
@@ -78,6 +78,7 @@ class Connection:
 
         A change gets an expiry, and a request id unless it has one. Its outcome is acknowledged if the id is made here.
         """
+        check_request(method, request)
         if "header" not in request.DESCRIPTOR.fields_by_name:
             return self._retry(method, request, timeout)
         stamped = type(request)()

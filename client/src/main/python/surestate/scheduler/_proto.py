@@ -56,11 +56,25 @@ def error_code(number: int) -> str:
 
 
 @cache
+def _method(method: str) -> Any:
+    service, _, name = method.partition("/")
+    try:
+        return _pool.FindServiceByName(_PACKAGE + service).methods_by_name[name]
+    except KeyError:
+        raise ValueError(f"method: {method!r} (expected: a service and its method, such as Jobs/GetJob)") from None
+
+
+@cache
 def rpc(method: str) -> tuple[str, Any]:
     """The path and the response class of a method such as Jobs/GetJob."""
-    service, _, name = method.partition("/")
-    found = _pool.FindServiceByName(_PACKAGE + service).methods_by_name[name]
-    return f"/{_PACKAGE}{method}", message_class(found.output_type.full_name)
+    return f"/{_PACKAGE}{method}", message_class(_method(method).output_type.full_name)
+
+
+def check_request(method: str, request: Message) -> None:
+    """A server would read the bytes of any other message as the method's request."""
+    expected = _method(method).input_type
+    if request.DESCRIPTOR.full_name != expected.full_name:
+        raise TypeError(f"request: {request.DESCRIPTOR.name} (expected: {expected.name} for {method})")
 
 
 _ENUMS: dict[str, int] = {
