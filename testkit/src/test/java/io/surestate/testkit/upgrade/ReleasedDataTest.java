@@ -1,5 +1,7 @@
 package io.surestate.testkit.upgrade;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +34,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Data directories of a server and an agent, as the programs of each release left them when they were killed, are opened whole. */
-@Tag("safety")
 class ReleasedDataTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = ReleasedData.AGENT;
@@ -70,9 +71,25 @@ class ReleasedDataTest {
         assertPrintsAsBefore("get " + kind);
     }
 
+    @Test
+    @Tag("safety")
+    void backupOfTheNewestReleaseIsRestored() throws Exception {
+        assertBackupIsRestored(Release.newest());
+    }
+
+    /** The first release had no backups. */
+    static List<Release> olderWithBackups() {
+        return Release.older().subList(1, Release.older().size());
+    }
+
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0")
-    void backupOfTheReleaseIsRestored(Release release) throws Exception {
+    @MethodSource("olderWithBackups")
+    @Tag("upgrades")
+    void backupOfAnOlderReleaseIsRestored(Release release) throws Exception {
+        assertBackupIsRestored(release);
+    }
+
+    private void assertBackupIsRestored(Release release) throws Exception {
         unpack(release);
         String yaml = ConfigFile.write(layout.config(0)).replaceFirst("clusterId: .*", "clusterId: restored");
         ServerConfig config =
@@ -93,6 +110,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("safety")
     void dataOfTheReleaseIsOpenedWhole(Release release) throws Exception {
         unpack(release);
         try (ReleasedWebhook webhook = new ReleasedWebhook(layout);
