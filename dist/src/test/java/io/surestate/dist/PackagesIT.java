@@ -61,7 +61,6 @@ class PackagesIT {
 
     @Test
     @Tag("packaging")
-    @Tag("smoke")
     void lintianHasNoErrors() {
         assumeTrue(has("lintian"), "no lintian here (Debian: lintian)");
         assertThat(shell.run("lintian --allow-root --fail-on none " + packages(), 300)
