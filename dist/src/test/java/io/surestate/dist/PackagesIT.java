@@ -150,7 +150,8 @@ class PackagesIT {
         await().atMost(SOON)
                 .until(() -> node("journalctl -u surestate-commands").contains("listening"));
         // No JVM starts within this limit.
-        assertThat(node("sh -c 'ulimit -v 100000; SSCTL_RESIDENT=1 ssctl node list'")).contains("READY");
+        assertThat(node("sh -c 'ulimit -v 100000; SSCTL_RESIDENT=1 ssctl node list'"))
+                .contains("READY");
 
         // What the agent starts may do no more than itself: it reads there what is wrong with GPUs.
         assertThat(node("ssctl job run --name log --follow -- dmesg")).isNotBlank();

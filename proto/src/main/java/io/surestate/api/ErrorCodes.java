@@ -1,12 +1,12 @@
 package io.surestate.api;
 
-import io.surestate.api.v1.ErrorDetail;
-import io.grpc.protobuf.StatusProto;
-import io.grpc.StatusRuntimeException;
 import com.google.protobuf.Any;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.surestate.api.v1.ErrorCategory;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ErrorDetail;
 
 /** Maps each {@link ErrorCode} to its category, retryability and gRPC status. */
 public final class ErrorCodes {

@@ -2,7 +2,6 @@ package io.surestate.server.error;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
-
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
@@ -102,7 +101,9 @@ public final class Refused extends RuntimeException {
      */
     public StatusRuntimeException toGrpc() {
         return ErrorCodes.toGrpc(
-                detail.toBuilder().setMessage(HeaderText.cut(detail.getMessage(), DETAIL_BYTES_MAX)).build(),
+                detail.toBuilder()
+                        .setMessage(HeaderText.cut(detail.getMessage(), DETAIL_BYTES_MAX))
+                        .build(),
                 HeaderText.cut(ErrorCodes.describe(detail), STATUS_BYTES_MAX));
     }
 

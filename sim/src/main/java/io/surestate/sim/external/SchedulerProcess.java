@@ -1,9 +1,7 @@
 package io.surestate.sim.external;
 
-import io.surestate.api.Ranges;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import io.surestate.api.FramedChannel;
+import io.surestate.api.Ranges;
 import io.surestate.api.v1.SchedulerMessage;
 import io.surestate.api.v1.SimulatorMessage;
 import java.io.EOFException;
@@ -13,7 +11,9 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A user's scheduler and the socket to it. What it prints goes to standard error. Not thread-safe. */
@@ -68,18 +68,20 @@ final class SchedulerProcess implements AutoCloseable {
 
     SchedulerMessage read(Duration timeout, SchedulerMessage.MessageCase... expected) {
         CompletableFuture<Boolean> late = new CompletableFuture<>();
-        var unused = late.completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS).thenAccept(timedOut -> {
-            if (timedOut) {
-                closeQuietly(channel);
-            }
-        });
+        var unused = late.completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(timedOut -> {
+                    if (timedOut) {
+                        closeQuietly(channel);
+                    }
+                });
         SchedulerMessage message;
         try {
             message = channel.read(SchedulerMessage.parser()).orElseThrow(EOFException::new);
         } catch (IOException broken) {
             if (late.getNow(false)) {
                 kill(process);
-                throw new SchedulerFailure("did not answer within " + Ranges.describe(timeout.toMillis()) + " (expected: a function that returns)");
+                throw new SchedulerFailure("did not answer within " + Ranges.describe(timeout.toMillis())
+                        + " (expected: a function that returns)");
             }
             throw new SchedulerFailure(end(process) + " during the run");
         } finally {

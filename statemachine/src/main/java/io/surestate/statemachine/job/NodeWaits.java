@@ -1,11 +1,11 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.v1.NodeState;
-import io.surestate.api.v1.Task;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeWait;
+import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
@@ -34,14 +34,18 @@ public final class NodeWaits {
         }
         for (Task task : job.tasks()) {
             if (isLost(txn, task.getNode())
-                    && txn.state().allocation(task.getNode(), task.getAllocationId()).filter(TaskReports::mayRun).isPresent()) {
+                    && txn.state()
+                            .allocation(task.getNode(), task.getAllocationId())
+                            .filter(TaskReports::mayRun)
+                            .isPresent()) {
                 var unused = open(txn, status, task.getNode());
             }
         }
     }
 
     private static boolean isLost(StateTransaction txn, String node) {
-        return txn.state().node(node)
+        return txn.state()
+                .node(node)
                 .filter(entry -> entry.node().getStatus().getState() == NodeState.NODE_STATE_LOST)
                 .isPresent();
     }
@@ -52,7 +56,8 @@ public final class NodeWaits {
             return false;
         }
         long silent = txn.state().node(node).orElseThrow().node().getStatus().getSuspectedMillis();
-        status.addNodeWaits(NodeWait.newBuilder().setNode(node).setSinceMillis(silent == 0 ? txn.timestampMillis() : silent));
+        status.addNodeWaits(
+                NodeWait.newBuilder().setNode(node).setSinceMillis(silent == 0 ? txn.timestampMillis() : silent));
         return true;
     }
 

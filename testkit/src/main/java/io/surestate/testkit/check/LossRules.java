@@ -68,7 +68,9 @@ public final class LossRules {
     public Optional<String> check(ClusterState state) {
         for (JobEntry entry : state.jobs()) {
             long started = entry.job().getStatus().getRunStartedMillis();
-            if (started != 0 && started < nowMillis() && entry.tasks().stream().anyMatch(task -> runsOnLostNode(state, task))) {
+            if (started != 0
+                    && started < nowMillis()
+                    && entry.tasks().stream().anyMatch(task -> runsOnLostNode(state, task))) {
                 waited.computeIfAbsent(entry.job().getUid(), first -> new TreeSet<>())
                         .add(nowMillis() - 1);
             }

@@ -120,8 +120,7 @@ final class StepJournal {
         }
         log("end", exitCode);
         boolean unused = file(PIDS_FILE).toFile().length() == 0 || Files.exists(file(TERMINAL_FILE));
-        Stream<String> rest =
-                Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
+        Stream<String> rest = Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
         Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
                 .map(name -> file(name).toFile())
                 .forEach(File::delete);

@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.usage;
 
-import io.surestate.api.v1.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.within;
@@ -20,6 +19,7 @@ import io.surestate.api.v1.LossShare;
 import io.surestate.api.v1.LossStatement;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.ResourceRef;
+import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.DeleteResources;
