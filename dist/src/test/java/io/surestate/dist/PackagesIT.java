@@ -63,9 +63,9 @@ class PackagesIT {
     @Tag("packaging")
     void lintianHasNoErrors() {
         assumeTrue(has("lintian"), "no lintian here (Debian: lintian)");
-        assertThat(shell.run("lintian --allow-root --fail-on none " + packages(), 300)
-                        .output()
-                        .lines())
+        // The packages consist of jars, which are compressed already.
+        String lintian = "lintian --allow-root --fail-on none --suppress-tags uses-no-compression-for-data-tarball ";
+        assertThat(shell.run(lintian + packages(), 300).output().lines())
                 // Where a file is damaged, it warns that it cannot check it, and goes on.
                 .noneMatch(line -> line.startsWith("E:") || line.startsWith("warning: cannot run"));
     }
