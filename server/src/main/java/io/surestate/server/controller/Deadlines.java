@@ -1,5 +1,6 @@
 package io.surestate.server.controller;
 
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.NodeState;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Tick;
@@ -19,8 +20,9 @@ import java.util.OptionalLong;
  */
 public final class Deadlines implements Controller {
     private static final long MARK_MILLIS = 1_000;
-    /** Each tick forgets a bounded number of outcomes; under load they expire by thousands a second. */
     private static final long TICK_MILLIS = 100;
+    /** Bounds how long other commands wait behind a backlog of expired outcomes. */
+    private static final int TICKS_AT_ONCE_MAX = 8;
 
     private static final int BACKOFFS_LOOKED_AT = 100;
 
@@ -56,16 +58,30 @@ public final class Deadlines implements Controller {
             return;
         }
         if (now - lastTickMillis >= TICK_MILLIS && anyDue(state, now)) {
-            inFlight = true;
             lastTickMillis = now;
-            proposals.propose(
-                    Envelope.newBuilder().setTick(Tick.getDefaultInstance()), (outcome, failure) -> inFlight = false);
+            tick(ticksNeeded(state, now));
         } else if (now - state.meta().getTimeMillis() >= MARK_MILLIS
                 && (deadlinePending(state, now) || WallOffset.isOutdated(state.meta(), now, clock.wallMillis()))) {
             inFlight = true;
             long term = proposals.term();
             commit.markTime().whenComplete((revision, failure) -> markDone(term));
         }
+    }
+
+    private void tick(int count) {
+        inFlight = true;
+        for (int left = count - 1; left >= 0; left--) {
+            boolean last = left == 0;
+            proposals.propose(
+                    Envelope.newBuilder().setTick(Tick.getDefaultInstance()), (outcome, failure) -> inFlight &= !last);
+        }
+    }
+
+    /** A tick removes a bounded number of expired outcomes, and the rest still count against their principal's limit. */
+    private static int ticksNeeded(ClusterState state, long now) {
+        int expired = state.expiredOutcomes(now, TICKS_AT_ONCE_MAX * LogLimits.EXPIRIES_PER_TICK_MAX)
+                .size();
+        return Math.max(1, (expired + LogLimits.EXPIRIES_PER_TICK_MAX - 1) / LogLimits.EXPIRIES_PER_TICK_MAX);
     }
 
     private static boolean anyDue(ClusterState state, long now) {
