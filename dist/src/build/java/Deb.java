@@ -30,8 +30,7 @@ final class Deb {
         maker.setOpenReplaceToken("[[");
         maker.setCloseReplaceToken("]]");
         maker.setEncoding("UTF-8");
-        // Nearly all of it are jars, which are compressed.
-        maker.setCompression("none");
+        maker.setCompression("gzip");
         maker.setOutputTimestampMs(release.time().toEpochMilli());
         maker.validate();
         maker.makeDeb();

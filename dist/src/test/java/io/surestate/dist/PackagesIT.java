@@ -63,8 +63,7 @@ class PackagesIT {
     @Tag("packaging")
     void lintianHasNoErrors() {
         assumeTrue(has("lintian"), "no lintian here (Debian: lintian)");
-        // The packages consist of jars, which are compressed already.
-        String lintian = "lintian --allow-root --fail-on none --suppress-tags uses-no-compression-for-data-tarball ";
+        String lintian = "lintian --allow-root --fail-on none ";
         assertThat(shell.run(lintian + packages(), 300).output().lines())
                 // Where a file is damaged, it warns that it cannot check it, and goes on.
                 .noneMatch(line -> line.startsWith("E:") || line.startsWith("warning: cannot run"));
