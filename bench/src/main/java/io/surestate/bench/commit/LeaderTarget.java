@@ -19,9 +19,8 @@ import java.util.List;
  *
  * @param clusterAheadMillis cluster time less this machine's wall clock
  */
-record LeaderTarget(Channel channel, long clusterAheadMillis) {
+record LeaderTarget(Channel channel, long clusterAheadMillis, OutcomeLifetime lifetime) {
     private static final Duration FIND_LEADER = Duration.ofSeconds(30);
-    private static final long OUTCOME_MILLIS = 8_000;
 
     static LeaderTarget of(ClusterClient client) {
         long clusterMillis = ClusterTime.of(
@@ -32,16 +31,16 @@ record LeaderTarget(Channel channel, long clusterAheadMillis) {
                 .getServersList();
         return servers.stream()
                 .filter(server -> server.getRole() == ServerRole.SERVER_ROLE_LEADER)
-                .map(server -> new LeaderTarget(client.channel(Endpoint.parse(server.getClientAddress())), ahead))
+                .map(server -> new LeaderTarget(
+                        client.channel(Endpoint.parse(server.getClientAddress())), ahead, new OutcomeLifetime()))
                 .findFirst()
                 .orElseThrow(() -> new BenchmarkFailed("no leader among " + servers));
     }
 
-    /** Outcomes are kept for a short time, so that a long run stays below what one principal may have. */
     RequestHeader header(String requestId) {
         return RequestHeader.newBuilder()
                 .setRequestId(requestId)
-                .setExpiresMillis(System.currentTimeMillis() + clusterAheadMillis + OUTCOME_MILLIS)
+                .setExpiresMillis(lifetime.nextExpiry(System.currentTimeMillis() + clusterAheadMillis))
                 .build();
     }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class SubmitCancelLoopTest {
     @Test
     void failsWithTheCauseWhenNoCommandSucceeds() {
-        assertThatThrownBy(() ->
-                        SubmitCancelLoop.on(new LeaderTarget(new Refusing(), 0)).run(1, 0, 0))
+        assertThatThrownBy(() -> SubmitCancelLoop.on(new LeaderTarget(new Refusing(), 0, new OutcomeLifetime()))
+                        .run(1, 0, 0))
                 .isInstanceOf(BenchmarkFailed.class)
                 .hasMessageContainingAll("no command succeeded", "UNAVAILABLE: no quorum");
     }
