@@ -51,7 +51,8 @@ start_cluster() {
     printf '%s\n' 'clusterId: bench' "nodeName: n$node" "address: 127.0.0.$node" 'servers: ["127.0.0.1:7300"]' \
       "dataDir: $work/n$node" "sysfsRoot: $work/sys" "discovery: {plugins: [$work/gpus-$node]}" \
       "drivers: {controlGroups: 'OFF', pinCores: false, images: [$work]}" "${@:2}" >"$work/n$node.yaml"
-    unshare --mount sh -c 'mount --bind "$0" /proc/$$/status && exec surestate-agent --config "$1"' \
+    # The nodes have one host name, so Open MPI gives their shared memory segments the same names.
+    unshare --mount sh -c 'mount -t tmpfs shm /dev/shm && mount --bind "$0" /proc/$$/status && exec surestate-agent --config "$1"' \
       "$work/status" "$work/n$node.yaml" >"$work/n$node.log" 2>&1 &
   done
   for _ in {1..120}; do
