@@ -16,7 +16,11 @@ import java.util.stream.Collectors;
 public record Release(String version, int featureLevel) {
     /** Oldest first. 0.1.0 is absent because it has no TLS. */
     public static final List<Release> KNOWN = List.of(
-            new Release("0.2.0", 7), new Release("0.3.0", 8), new Release("0.4.0", 9), new Release("0.5.0", 10));
+            new Release("0.2.0", 7),
+            new Release("0.3.0", 8),
+            new Release("0.4.0", 9),
+            new Release("0.5.0", 10),
+            new Release("0.6.0", 11));
 
     private static final int SECRETS_LEVEL = 8;
     private static final int SNP_LAUNCH_RULES_LEVEL = 9;

@@ -201,7 +201,7 @@ public final class FeatureLevels {
     public static final int EXTERNAL_LIMITS = 10;
 
     /** Highest level whose entries this build applies; of new clusters. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     private FeatureLevels() {}
 
