@@ -58,13 +58,13 @@ stopGraceMax: 1h
 # How long the logs and files of ended tasks stay (docs/use/jobs.md).
 # retention: {age: 7d, logSize: 4Gi, fileSize: 50Gi}
 
-# Health checks, prolog, epilog and repair (docs/operate/node-health.md).
+# Health checks, prolog, epilog and repair (docs/operate/nodes.md).
 # hooks:
 #   checks: [{name: nhc, program: /usr/sbin/nhc, interval: 1m, timeout: 30s}]
 #   prolog: {program: /etc/surestate/prolog}
 #   epilog: {program: /etc/surestate/epilog}
 #   repair: {program: /etc/surestate/reboot, reboots: true}
 
-# Executables that report further devices (docs/operate/hardware.md).
+# Executables that report further devices (docs/optional/hardware.md).
 # discovery:
 #   plugins: [/opt/site/qpus]

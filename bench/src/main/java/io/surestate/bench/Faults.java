@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "It needs root, loop devices, ip, nft, mkfs.ext4, perl and cc. The exit code is 1 if a property is violated.",
-            "docs/operate/availability.md names the kinds. Options of bench/run, such as --jvm-flags, come before faults."
+            "docs/develop/availability.md names the kinds. Options of bench/run, such as --jvm-flags, come before faults."
         })
 final class Faults implements Callable<Integer> {
     private static final int SIMULATED_NODES_MAX = 20_000;

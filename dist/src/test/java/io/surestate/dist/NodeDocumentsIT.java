@@ -33,7 +33,7 @@ class NodeDocumentsIT {
             "docs/use/distributed.md",
             "docs/use/jobs.md",
             "docs/use/isolation.md",
-            "docs/operate/hardware.md",
+            "docs/optional/hardware.md",
             "docs/operate/monitoring.md");
     private static final Document NODES = Document.of("docs/operate/nodes.md", "docs/use/recovery.md");
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -134,7 +134,7 @@ final class ClusterChecks {
                 Finding.warning(
                         "nodes",
                         "unhealthy",
-                        "ssctl node get NODE shows the failed hook and the repairs: docs/operate/node-health.md"),
+                        "ssctl node get NODE shows the failed hook and the repairs: docs/operate/nodes.md"),
                 status -> status.getCordon().getAutomatic());
         check.accept(
                 Finding.warning("nodes", "with conditions", "ssctl node get NODE says why"),

@@ -24,14 +24,14 @@ final class ClusterSettings {
     private static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry(
                     "(prolog|epilog|healthcheck).*",
-                    "Set the hooks in the agents' configuration; see operate/node-health.md."),
-            Map.entry("jobsubmitplugins", "Rewrite its rules as a submit hook; see operate/submit-hook.md."),
-            Map.entry("mail.*", "Set the section mail in the servers' configuration; see use/mail.md."),
-            Map.entry("(resume|suspend).*", "Node pools start and stop nodes; see operate/pools.md."),
+                    "Set the hooks in the agents' configuration; see operate/nodes.md."),
+            Map.entry("jobsubmitplugins", "Rewrite its rules as a submit hook; see optional/submit-hook.md."),
+            Map.entry("mail.*", "Set the section mail in the servers' configuration; see use/notifications.md."),
+            Map.entry("(resume|suspend).*", "Node pools start and stop nodes; see optional/pools.md."),
             Map.entry("topology.*", "Set domains in the agents' configuration; ssctl topology import shows them."),
             Map.entry("licenses", "Declare them with ssctl consumables set."),
             Map.entry("privatedata", "Set jobVisibility; see operate/login-host.md."),
-            Map.entry("usepam", "See operate/ssh.md."),
+            Map.entry("usepam", "See optional/ssh.md."),
             Map.entry("mpidefault", "srun chooses the MPI interface; see use/slurm.md."),
             Map.entry(
                     "priority.*",

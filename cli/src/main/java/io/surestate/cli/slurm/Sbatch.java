@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Submit a script that runs once, on the job's first node.",
-            "Options: -N, -n, -c, --ntasks-per-node, --mem, --mem-per-cpu, --gres, -G, --gpus-per-node, --gpus-per-task, -C, -w, -x, --exclusive, -t, -b, -d, -a, -H, -J, -D, -i, -o, -e, --export, --propagate, --stop-grace, --stall-timeout, --stall-pattern, --attempts, --saves-state, --type, --signal, --requeue, --wrap, --parsable, -W, --test-only and the others in docs/use/slurm.md."
+            "Options: -N, -n, -c, --ntasks-per-node, --mem, --mem-per-cpu, --gres, -G, --gpus-per-node, --gpus-per-task, -C, -w, -x, --exclusive, -t, -b, -d, -a, -H, -J, -D, -i, -o, -e, --export, --propagate, --stop-grace, --stall-timeout, --stall-pattern, --attempts, --saves-state, --type, --signal, --requeue, --wrap, --parsable, -W, --test-only and the others in docs/reference/slurm.md."
         },
         footer = {
             "",

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks what Slurm's commands show for every code against the tables of the manual. */
 class ReasonCodesTest {
-    private static final Path PAGE = Path.of("../docs/use/reasons.md");
+    private static final Path PAGE = Path.of("../docs/reference/reasons.md");
 
     private final FakeCluster cluster = new FakeCluster();
 

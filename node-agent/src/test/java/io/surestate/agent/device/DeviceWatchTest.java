@@ -321,7 +321,7 @@ class DeviceWatchTest {
 
     @Test
     void theExampleInTheDocumentationIsWhatAPlugInMayPrint() throws IOException {
-        String guide = Files.readString(Path.of("../docs/operate/hardware.md"));
+        String guide = Files.readString(Path.of("../docs/optional/hardware.md"));
         int begin = guide.indexOf("```json") + "```json".length();
         FakeTools.write(root, "qpus", "cat <<'END'" + guide.substring(begin, guide.indexOf("```", begin)) + "END");
         DeviceSource.Finding finding = new PluginSource("plugin-qpus", root.resolve("qpus"), bounds()).refresh();
