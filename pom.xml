@@ -569,7 +569,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>[17,)</version>
-                  <message>JDK 17 or newer is needed (Debian 12: apt-get install openjdk-17-jdk)</message>
+                  <message>JDK 17 or newer is needed (Debian: apt-get install default-jdk-headless)</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.8.7,)</version>

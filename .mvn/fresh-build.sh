@@ -8,7 +8,7 @@
 #   by_maven   a file that every build by Maven writes anew
 
 missing() {
-  echo "$program: $1: not found (expected: $2; Debian 12: apt-get install $3)" >&2
+  echo "$program: $1: not found (expected: $2; Debian: apt-get install $3)" >&2
   exit 2
 }
 
@@ -23,7 +23,7 @@ is_stale() {
 
 build() {
   command -v mvn >/dev/null || missing mvn "Maven 3.8.7 or newer" maven
-  [ -n "${JAVA_HOME:-}" ] || command -v javac >/dev/null || missing javac "JDK 17 or newer" openjdk-17-jdk
+  [ -n "${JAVA_HOME:-}" ] || command -v javac >/dev/null || missing javac "JDK 17 or newer" default-jdk-headless
   echo "$program: building Surestate; this takes a minute or two, and longer while Maven downloads" >&2
   started=$(mktemp)
   if ! (cd "$top" && mvn -q -B -ntp -Dstyle.color=never -Dmaven.test.skip=true -Dspotless.check.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -Dlint.sources=-Xlint:none -pl "$module" -am package) >&2; then
