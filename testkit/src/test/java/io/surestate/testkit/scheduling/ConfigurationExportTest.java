@@ -142,7 +142,7 @@ class ConfigurationExportTest {
     @Test
     void theExampleOfTheManualIsAppliedComparedAndDeletedWithWindowsLineEnds() throws IOException {
         String example = Pattern.compile("```yaml\\n(units:.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Repository.file("docs/operate/resources.md")))
+                .matcher(Files.readString(Repository.file("docs/reference/resources.md")))
                 .results()
                 .findFirst()
                 .orElseThrow()
