@@ -13,7 +13,6 @@ my $PATIENCE = 120;
 my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
 # More than any short command reads.
 my $INPUT_BYTES_MAX = 2 << 20;
-my $COPY_BYTES_MAX = 4 << 20;
 
 my ($launcher, $jar, @arguments) = @ARGV;
 
@@ -71,21 +70,10 @@ sub failure {
     return ($! + 0) . " $!";
 }
 
-# As io.surestate.cli.CopiedOutput, which says why.
-sub copy_for_agent {
-    my ($bytes) = @_;
-    my $path = $ENV{SURESTATE_CALLER_COPY} or return;
-    rename $path, "$path.1" if ((-s $path) || 0) > $COPY_BYTES_MAX;
-    open my $copy, '>>:raw', $path or return;
-    syswrite $copy, $bytes;
-    return;
-}
-
 # Returns the error, if any. After a signal, what a standard stream does not take at once is dropped.
 sub write_all {
     my ($handle, $bytes) = @_;
     my $is_standard = fileno $handle <= 2;
-    copy_for_agent($bytes) if $is_standard;
     while (length $bytes) {
         return '' if $signalled && $is_standard && !is_ready($handle, 1, 0);
         my $written = syswrite $handle, $bytes, $signalled ? $PIPE_BUF : length $bytes;

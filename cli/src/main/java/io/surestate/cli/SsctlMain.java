@@ -13,12 +13,13 @@ public final class SsctlMain {
     private SsctlMain() {}
 
     public static void main(String[] args) {
+        JavaOptions.properties(System.getenv()).forEach(System.getProperties()::putIfAbsent);
         // Libraries that log through java.util.logging would write between the lines of results.
         LogManager.getLogManager().reset();
         int code = new Invocation(
                         new BufferedInputStream(BlockingStreams.input(FileDescriptor.in)),
-                        CopiedOutput.of(BlockingStreams.output(FileDescriptor.out), System.getenv()),
-                        CopiedOutput.of(BlockingStreams.output(FileDescriptor.err), System.getenv()),
+                        BlockingStreams.output(FileDescriptor.out),
+                        BlockingStreams.output(FileDescriptor.err),
                         System.getenv(),
                         interactive(),
                         SsctlMain::errorIsTerminal,

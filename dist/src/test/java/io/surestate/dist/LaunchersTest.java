@@ -214,33 +214,6 @@ class LaunchersTest {
                 .contains("BASH_FUNC_module", "echo loaded");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "slurm squeue, true",
-        "job logs other, true",
-        "job logs train, false",
-        "slurm srun true, false",
-        "token create job, false"
-    })
-    void hasOutputCopiedInATaskWithAStallPolicy(String arguments, boolean copied) throws IOException {
-        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nprintenv SURESTATE_CALLER_COPY\n");
-        Shell shell = new Shell(
-                home,
-                Map.of(
-                        "SURESTATE_JAVA",
-                        home + "/bin/java",
-                        "SURESTATE_STALL_WATCH",
-                        home + "/watch",
-                        "SURESTATE_JOB",
-                        "train",
-                        "SURESTATE_JOB_UID",
-                        "17-0"));
-
-        assertThat(shell.run("sh bin/ssctl " + arguments, 60).output().strip())
-                .isEqualTo(copied ? home + "/watch-commands" : "");
-        assertThat(home.resolve("watch-commands")).isNotEmptyFile();
-    }
-
     @Test
     void savesTheLimitOnOpenFilesForSbatch() throws IOException {
         Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_NOFILE\"\n");

@@ -92,6 +92,24 @@ class LocalStepIT {
         assertSameAsSsctl(script, expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+        srun ./wrapper ~ id=unset
+        srun --mpi=none ./wrapper ~ id=unset
+        SLURM_STEP_ID=7 srun ./wrapper ~ id=unset
+        srun env A=b sh ./program ~ id=0
+        SLURM_SURESTATE_STRICT=1 srun ./wrapper ~ id=0
+        srun -u sh -c "test -t 1 || echo pipe" ~ pipe
+        SLURM_SURESTATE_STRICT=1 srun -u sh -c "test -t 1 && echo terminal" ~ terminal
+        """)
+    @Tag("slurm")
+    void onlyStrictModeGivesOneTaskItsStepIdUnaskedOrATerminal(String script, String expected) throws IOException {
+        Files.writeString(directory.resolve("program"), "echo id=${SLURM_STEP_ID-unset}\n");
+        Files.writeString(directory.resolve("wrapper"), "#!/bin/sh\nexec sh program\n");
+
+        assertSameAsSsctl("chmod +x wrapper; " + script, expected);
+    }
+
     @Test
     void aNonBlockingPipeGetsAllOutput() throws IOException {
         Files.writeString(directory.resolve("reader.pl"), """

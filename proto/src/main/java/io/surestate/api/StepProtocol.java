@@ -24,14 +24,11 @@ public final class StepProtocol {
     public static final String SLOTS_FILE = "slots";
     public static final String PRINTED_FILE = "printed";
 
-    /** In a task with a stall policy, this variable has a path. Two files add the following to it. */
+    /** In a task with a stall policy, this variable has a path, to which the name of a file adds the following. */
     public static final String WATCH_VARIABLE = "SURESTATE_STALL_WATCH";
 
     /** Steps append a copy of what their tasks print to this file. */
     public static final String STEP_OUTPUT_SUFFIX = "-steps";
-
-    /** Surestate's commands append a line to this file when they start, and a copy of what they are about to print. */
-    public static final String COMMAND_OUTPUT_SUFFIX = "-commands";
 
     /** Before a writer adds to a copy that has more than {@link #COPY_BYTES_MAX}, it appends this to the file's name. */
     public static final String OLDER_COPY_SUFFIX = ".1";
@@ -100,6 +97,14 @@ public final class StepProtocol {
     /** These variables, separated by spaces, belong to a surrounding step and mean nothing in a new one. */
     public static final String OUTER_STEP_VARIABLES =
             "PMI_FD PMI_JOBID PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK " + StepProtocol.SRUN_JOB_VARIABLE;
+
+    /** So much of a step's program is searched for its libraries and for the names of variables. */
+    public static final int PROGRAM_BYTES_SEARCHED = 4 << 20;
+
+    /** So many arguments of a step's command may name a script, of which {@link #SCRIPT_BYTES_SEARCHED} are searched. */
+    public static final int COMMAND_WORDS_SEARCHED = 8;
+
+    public static final int SCRIPT_BYTES_SEARCHED = 256 << 10;
 
     /** This variable is set in a job that was submitted in strict Slurm mode. */
     public static final String STRICT_VARIABLE = "SLURM_SURESTATE_STRICT";

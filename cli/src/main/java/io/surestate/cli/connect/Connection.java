@@ -207,7 +207,14 @@ public final class Connection {
                 servers,
                 limit,
                 oidc.map(found -> loaded.withToken(found.token(context.time()))).orElse(loaded),
-                unconfigured ? () -> DefaultServer.requireListening(servers.get(0)) : () -> {});
+                unconfigured ? () -> checkDefault(servers.get(0)) : () -> {});
+    }
+
+    private void checkDefault(Endpoint local) {
+        DefaultServer.check(
+                local,
+                context.caller(),
+                advice -> context.err().println("ssctl: waiting up to " + TIMEOUT_DEFAULT + ", because " + advice));
     }
 
     /** Why the login service gave no token to a command that went on without one. */

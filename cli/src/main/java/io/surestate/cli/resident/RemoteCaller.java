@@ -4,6 +4,7 @@ import io.surestate.cli.Account;
 import io.surestate.cli.Caller;
 import io.surestate.cli.FileStatus;
 import io.surestate.cli.Invocation;
+import io.surestate.cli.JavaOptions;
 import io.surestate.cli.StandardInput;
 import io.surestate.cli.resident.CommandState.Elsewhere;
 import io.surestate.client.ClusterClient;
@@ -40,7 +41,9 @@ final class RemoteCaller implements Caller {
 
     /** Returns the exit code; empty if the command is left to the client. */
     OptionalInt run() {
-        if (request.hasArgumentFile()) {
+        // System properties hold for a whole JVM.
+        if (request.hasArgumentFile()
+                || !JavaOptions.properties(request.environment()).isEmpty()) {
             return OptionalInt.empty();
         }
         int code = new Invocation(

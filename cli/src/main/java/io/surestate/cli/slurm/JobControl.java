@@ -73,7 +73,9 @@ final class JobControl {
             List<Map.Entry<String, String>> targets = new ArrayList<>();
             for (Job job : find(cluster, ids)) {
                 boolean over = job.getStatus().getFinishedMillis() != 0;
-                if (!incomplete && JobSelection.isArray(job) && (over || cluster.isStrictSlurm())) {
+                if (!incomplete
+                        && JobSelection.isArray(job)
+                        && (over || cluster.mode().requeuesFinishedElements())) {
                     requeues.idsOf(job).forEach(id -> targets.add(Map.entry(job.getTenant(), id)));
                 } else if (!(incomplete && over)) {
                     targets.add(Map.entry(job.getTenant(), job.getUid()));

@@ -9,6 +9,7 @@ import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.SbatchJob;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -24,12 +25,12 @@ final class JobDetails {
     private static final String NOT_SET = "N/A";
 
     private final Columns<JobRecord> columns;
-    private final boolean strict;
+    private final SlurmMode mode;
     private final boolean perNode;
 
-    JobDetails(SlurmOptions options, ZoneId zone, long nowMillis, boolean strict) {
+    JobDetails(SlurmOptions options, ZoneId zone, long nowMillis, SlurmMode mode) {
         this.columns = JobColumns.ofAccounting(options, zone, nowMillis);
-        this.strict = strict;
+        this.mode = mode;
         this.perNode = options.has("details");
         addIdentity();
         addTimes(zone);
@@ -78,14 +79,14 @@ final class JobDetails {
         if (option(row, "mem-per-cpu").isEmpty()) {
             return "MinMemoryNode";
         }
-        return strict ? "MinMemoryCPU" : "MinMemoryNode MinMemoryCPU";
+        return mode.showsJobAsSlurm() ? "MinMemoryCPU" : "MinMemoryNode MinMemoryCPU";
     }
 
     private void addIdentity() {
         columns.add("JobId", "", JobRecord::number);
         columns.add(
                 "ArrayTaskThrottle", "", row -> row.job().getSpec().getArray().getMaxRunning());
-        if (strict) {
+        if (mode.showsJobAsSlurm()) {
             columns.add(
                     "UserId",
                     "",
@@ -104,7 +105,9 @@ final class JobDetails {
         columns.add(
                 "JobState",
                 "",
-                row -> strict || row.shownState() == SlurmState.SPECIAL_EXIT ? row.shownState() : accounted.apply(row));
+                row -> mode.showsJobAsSlurm() || row.shownState() == SlurmState.SPECIAL_EXIT
+                        ? row.shownState()
+                        : accounted.apply(row));
         columns.add("Requeue", "", row -> flag(row, !BatchSupervisor.forbidsRequeue(row.group())));
         columns.add("BatchFlag", "", row -> flag(row, !BatchSupervisor.isAttached(row.group())));
         columns.add(
@@ -152,7 +155,7 @@ final class JobDetails {
                 "MinMemoryNode",
                 "",
                 row -> size(row, "mem")
-                        .filter(asked -> strict)
+                        .filter(asked -> mode.showsJobAsSlurm())
                         .map(Object.class::cast)
                         .orElseGet(() -> allocated.apply(row)));
         Function<JobRecord, Object> sharing = columns.get("OverSubscribe").value();

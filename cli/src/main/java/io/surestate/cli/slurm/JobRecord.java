@@ -120,7 +120,7 @@ final class JobRecord {
     }
 
     int priority() {
-        return SlurmPriority.shown(job.getSpec(), cluster.isStrictSlurm());
+        return SlurmPriority.shown(job.getSpec(), cluster.mode());
     }
 
     /** As in Slurm, an element that has no job yet has the number of its array. */

@@ -11,11 +11,14 @@ import io.surestate.cli.CliException;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -180,21 +183,30 @@ final class JobSelection {
 
     Predicate<JobRecord> filter() {
         List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
-        requireKnownNodes();
         Predicate<JobRecord> onNodes = nodeFilter();
         return row -> (states.contains(row.state()) || states.contains(row.shownState()))
                 && isWanted(row)
                 && onNodes.test(row);
     }
 
-    /** Not for sacct, since a job may have run on a node that was removed. */
-    private void requireKnownNodes() {
-        for (String name : options.readingFilesOf(cluster.caller()).hosts("nodelist")) {
-            if (!cluster.hardware().containsKey(name) && nodesAt(name).findAny().isEmpty()) {
-                throw CliException.refused(
-                        "NOT_FOUND: Invalid node name " + (name.matches("[\\w.:-]+") ? name : Names.shown(name)));
-            }
+    /** Refuses the unknown nodes of {@code --nodelist}, or warns of them. It is not for sacct, whose jobs may have run on removed nodes. */
+    void checkNodes(Consumer<String> warnings) {
+        Set<String> addresses = new HashSet<>();
+        List<String> unknown =
+                new ArrayList<>(options.readingFilesOf(cluster.caller()).hosts("nodelist"));
+        if (!unknown.isEmpty()) {
+            cluster.hardware().values().forEach(node -> addresses.add(node.getAddress()));
+            unknown.removeIf(name -> cluster.hardware().containsKey(name) || addresses.contains(name));
         }
+        if (unknown.isEmpty()) {
+            return;
+        }
+        String first = unknown.get(0);
+        String problem = "Invalid node name " + (first.matches("[\\w.:-]+") ? first : Names.shown(first));
+        if (cluster.mode().refusesUnknownNode()) {
+            throw CliException.refused("NOT_FOUND: " + problem);
+        }
+        warnings.accept(problem + (unknown.size() > 1 ? " and " + (unknown.size() - 1) + " more" : "") + ", ignored");
     }
 
     /** A job's variables name its nodes by their addresses. */

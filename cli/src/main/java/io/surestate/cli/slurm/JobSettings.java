@@ -117,7 +117,7 @@ final class JobSettings {
                 .toList();
         boolean stays = job.getSpec().hasDependencies()
                 ? job.getSpec().getDependencies().getKeepPending()
-                : cluster.isStrictSlurm();
+                : cluster.mode().keepsUnsatisfiableJobPending();
         return DependencyList.parse(key, text.equals("0") ? "" : text, older).toBuilder()
                 .setKeepPending(stays)
                 .build();
@@ -125,10 +125,10 @@ final class JobSettings {
 
     /** In strict mode, as in Slurm, 0 holds the job and any other value releases it. */
     private BiConsumer<Job, UpdateJobRequest.Builder> priority(String key, String text) {
-        OptionalInt priority = SlurmPriority.parse(key, text, cluster.isStrictSlurm());
+        OptionalInt priority = SlurmPriority.parse(key, text, cluster.mode());
         return (job, request) -> {
             priority.ifPresent(request::setPriority);
-            if (cluster.isStrictSlurm()) {
+            if (cluster.mode().hasPositivePriorities()) {
                 request.setHeld(priority.isEmpty());
             }
         };

@@ -4,6 +4,7 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.OutputClosedException;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.time.Duration;
 import java.time.format.DateTimeFormatter;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What sinfo and squeue do around their tables: {@code --verbose}, {@code --iterate} and the line with the time. */
+/** Does what sinfo and squeue do around their tables: {@code --verbose}, {@code --iterate} and the line with the time. */
 record Listing(CliContext context, Connection connection, SlurmOptions options) {
     static final String OPTIONS = " iterate|i= verbose|v hide ";
 
@@ -42,12 +43,12 @@ record Listing(CliContext context, Connection connection, SlurmOptions options) 
     private boolean hasTime(Session session) {
         return !options.has("noheader")
                 && !options.has("json")
-                && (options.has("iterate") || options.has("verbose") || (options.has("long") && isStrict(session)));
+                && (options.has("iterate") || options.has("verbose") || hasLongFormatOfSlurm(session));
     }
 
-    /** Whether the cluster is in strict Slurm mode, which costs a request. */
-    static boolean isStrict(Session session) {
-        return session.status().getMeta().getQueueSettings().getStrictSlurm();
+    /** Returns whether {@code --long} is given and means what it does in Slurm. That option costs a request. */
+    boolean hasLongFormatOfSlurm(Session session) {
+        return options.has("long") && SlurmMode.of(session.status().getMeta()).hasLongFormatsOfSlurm();
     }
 
     private boolean awaitNext(Duration interval) {
@@ -59,7 +60,7 @@ record Listing(CliContext context, Connection connection, SlurmOptions options) 
         return !Thread.currentThread().isInterrupted();
     }
 
-    /** With those that variables have set. */
+    /** Prints the options, including those that variables have set. */
     private void printOptions() {
         Map<String, String> values = new TreeMap<>(Map.of("iterate", "0"));
         options.names()

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.HostRanges;
+import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.cli.slurm.batch.Components;
 import java.util.List;
@@ -18,7 +19,13 @@ final class RequestColumns {
     private RequestColumns() {}
 
     static void addTo(Columns<JobRecord> columns) {
-        columns.add("UserID", "UID", columns.get("UID").value());
+        // A client of 0.4.0 states no id.
+        columns.add(
+                "UserID",
+                "UID",
+                row -> SubmitterIds.of(row.group())
+                        .map(ids -> Long.toString(ids.uid()))
+                        .orElseGet(row::user));
         columns.add("n ReqNodes", "REQ_NODES", row -> HostRanges.of(requestedNodes(row)));
         columns.add("MaxNodes", "MAX_NODES", JobRecord::nodeCount);
         columns.add("MaxCPUs", "MAX_CPUS", row -> row.requested().cpus());

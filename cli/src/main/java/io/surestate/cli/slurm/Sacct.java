@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List your jobs since midnight, including finished ones. Root gets those of all users.",
+            "List your jobs since midnight, including finished ones. In strict mode, root gets those of all users.",
             "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, --steps, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, --json."
         },
         footer = {
@@ -55,14 +55,14 @@ final class Sacct extends SlurmCommand {
         List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            if (options.has("long") && !options.has("format") && cluster.isStrictSlurm()) {
+            if (options.has("long") && !options.has("format") && cluster.mode().hasLongFormatsOfSlurm()) {
                 table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
             }
             List<JobRecord> rows =
                     columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
             if (options.has("json")) {
                 SlurmJson.Version version =
-                        cluster.isStrictSlurm() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
+                        cluster.mode().printsStateAsList() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
                 SlurmJson.print(
                         "sacct",
                         version,
@@ -72,7 +72,8 @@ final class Sacct extends SlurmCommand {
                                 .toList(),
                         context.out());
             } else {
-                boolean allSteps = !options.has("allocations") && (options.has("steps") || cluster.isStrictSlurm());
+                boolean allSteps = !options.has("allocations")
+                        && (options.has("steps") || cluster.mode().listsStepsUnasked());
                 if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
                     StepLookup.prepare(context);
                 }
@@ -111,7 +112,7 @@ final class Sacct extends SlurmCommand {
         if (Stream.of("jobs", "user", "allusers").noneMatch(options::has)) {
             boolean root = ClusterQueries.localUser(context.environment(), context.caller())
                     .equals("root");
-            options.put(root ? "allusers" : "me", "");
+            options.put(root && cluster.mode().listsAllUsersForRoot() ? "allusers" : "me", "");
         }
         JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs = options.get("jobs")
@@ -126,7 +127,7 @@ final class Sacct extends SlurmCommand {
         return selection.runs(jobs, window).stream()
                 .filter(row -> byIdAlone
                         || window.hasSeenStart(row.run())
-                        || !cluster.isStrictSlurm()
+                        || !cluster.mode().listsJobsOnceEligible()
                         || window.containsEligible(row))
                 .map(row -> options.has("truncate") ? row.truncated(window) : row);
     }

@@ -104,6 +104,11 @@ final class Scancel extends SlurmCommand {
         }
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
+            new JobSelection(cluster, options).checkNodes(warning -> {
+                if (!options.has("quiet")) {
+                    context.err().println("scancel: warning: " + warning);
+                }
+            });
             List<Job> jobs =
                     new ArrayList<>(ids.isEmpty() ? cluster.jobs("", false).toList() : List.of());
             List<String> unknown = new ArrayList<>();
@@ -160,7 +165,8 @@ final class Scancel extends SlurmCommand {
     private static OptionalInt signal(SlurmOptions options, ClusterQueries cluster) {
         return options.get("signal")
                 .filter(name -> !name.matches("(?i)(SIG)?KILL|9"))
-                .filter(name -> !name.matches("(?i)(SIG)?TERM|15") || cluster.isStrictSlurm())
+                .filter(name ->
+                        !name.matches("(?i)(SIG)?TERM|15") || cluster.mode().sendsTermAsSignal())
                 .map(name -> OptionalInt.of(Signals.number(name).orElseThrow()))
                 .orElse(OptionalInt.empty());
     }
@@ -183,7 +189,7 @@ final class Scancel extends SlurmCommand {
         if (!plainCancel
                 || options.has("interactive")
                 || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))
-                || !cluster.isStrictSlurm()) {
+                || !cluster.mode().ignoresCancelOfUnknownJob()) {
             throw JobSelection.invalidId(String.join(",", ids));
         }
         ids.forEach(dialog::unknown);

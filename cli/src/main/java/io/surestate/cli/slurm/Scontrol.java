@@ -166,7 +166,7 @@ final class Scontrol extends SlurmCommand {
             context.out().println("No jobs in the system");
         }
         JobDetails details =
-                new JobDetails(options, context.caller().zone(), context.time().millis(), cluster.isStrictSlurm());
+                new JobDetails(options, context.caller().zone(), context.time().millis(), cluster.mode());
         List<JobRecord> rows = selection.records(jobs, !ids.isEmpty());
         printHeading(session, rows.size(), options);
         rows.forEach(row -> print(details.lines(row).stream(), options));

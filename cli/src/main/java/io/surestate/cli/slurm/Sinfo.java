@@ -59,15 +59,16 @@ final class Sinfo extends SlurmCommand {
         Optional<RowFormat<NodeRow>> given = options.has("format") || options.has("Format")
                 ? Optional.of(new RowFormat<>(columns, options, ""))
                 : Optional.empty();
-        new Listing(context, connection, options).run(session -> {
+        Listing listing = new Listing(context, connection, options);
+        listing.run(session -> {
             if (options.has("reservation")) {
                 printReservations(session, options);
                 return;
             }
             List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
             Partitions partitions = Partitions.of(session);
-            RowFormat<NodeRow> format = given.orElseGet(
-                    () -> new RowFormat<>(columns, options, defaultFormat(options, all, partitions, session)));
+            RowFormat<NodeRow> format = given.orElseGet(() -> new RowFormat<>(
+                    columns, options, defaultFormat(options, all, partitions, listing.hasLongFormatOfSlurm(session))));
             if (showsEmptyPartitions(options, format)) {
                 all.addAll(partitions.placeholders(all).toList());
             }
@@ -184,8 +185,7 @@ final class Sinfo extends SlurmCommand {
 
     /** The columns of names are as wide as the longest. Only strict Slurm mode has all the columns of {@code --long}. */
     private static String defaultFormat(
-            SlurmOptions options, List<NodeLists.Entry> nodes, Partitions partitions, Session session) {
-        boolean asSlurm = options.has("long") && Listing.isStrict(session);
+            SlurmOptions options, List<NodeLists.Entry> nodes, Partitions partitions, boolean asSlurm) {
         int partition = Stream.concat(
                         partitions.classes().values().stream().filter(one -> !one.getQos()),
                         nodes.stream().map(partitions::rules))

@@ -3,6 +3,7 @@ package io.surestate.cli.slurm;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.scheduler.cluster.JobFacts;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,7 +18,9 @@ final class SlurmConfig {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
         keys.put("ClusterName", CLUSTER_NAME);
-        keys.put("DependencyParameters", meta.getQueueSettings().getStrictSlurm() ? "(null)" : "kill_invalid_depend");
+        keys.put(
+                "DependencyParameters",
+                SlurmMode.of(meta).keepsUnsatisfiableJobPending() ? "(null)" : "kill_invalid_depend");
         keys.put("EnforcePartLimits", "ANY");
         keys.put("InactiveLimit", "0 sec");
         keys.put("JobAcctGatherFrequency", AgentLimits.USAGE_SAMPLE_MILLIS / 1_000);

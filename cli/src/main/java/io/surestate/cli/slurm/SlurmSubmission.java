@@ -20,6 +20,7 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.ContainerOptions;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.Script;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.client.SurestateException;
 import java.util.List;
@@ -69,8 +70,8 @@ final class SlurmSubmission {
         return new ContainerOptions(options, submitter).describeTasks() && !cluster.runsContainerSteps();
     }
 
-    boolean isStrict() {
-        return cluster.isStrictSlurm();
+    SlurmMode mode() {
+        return cluster.mode();
     }
 
     Job send(Job.Builder job, Verbosity log) {

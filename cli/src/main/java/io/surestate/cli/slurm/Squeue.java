@@ -89,6 +89,7 @@ final class Squeue extends SlurmCommand {
             now.set(context.time().millis());
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
             JobSelection selection = new JobSelection(cluster, options);
+            selection.checkNodes(this::warn);
             List<Job> jobs = ids.isEmpty()
                     ? selection.since(now.get() - FINISHED_AGE_MAX.toMillis(), finishedToo)
                     : selection.require(ids, finishedToo);
@@ -127,6 +128,7 @@ final class Squeue extends SlurmCommand {
                 .toList());
         new Listing(context, connection, options).run(session -> {
             ClusterQueries cluster = new ClusterQueries(session, context);
+            new JobSelection(cluster, options).checkNodes(this::warn);
             List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
             format.print(
                     columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))),
@@ -134,6 +136,10 @@ final class Squeue extends SlurmCommand {
                     context.out());
         });
         return ExitCode.DONE;
+    }
+
+    private void warn(String warning) {
+        context.err().println("squeue: warning: " + warning);
     }
 
     private static boolean hasLicense(JobRecord row, SlurmOptions options) {

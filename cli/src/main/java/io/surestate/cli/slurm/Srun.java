@@ -20,6 +20,7 @@ import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.step.ExitGuard;
 import io.surestate.cli.slurm.step.Immediate;
@@ -171,7 +172,7 @@ final class Srun extends SlurmCommand {
         if (options.get("input").filter(JobInput::isLocalFile).isPresent()) {
             options.remove("input");
         }
-        List<String> arguments = commands(options.components(), submission.isStrict(), submitter);
+        List<String> arguments = commands(options.components(), submission.mode(), submitter);
         options.remove("input");
         input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
         Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), log(options));
@@ -193,7 +194,7 @@ final class Srun extends SlurmCommand {
                     JobNumbers.of(job.getUid()) + ".0",
                     number -> submission.signal(job, number),
                     () -> submission.cancel(job, "srun was interrupted"));
-            signals.trap(submission.isStrict());
+            signals.trap(submission.mode());
             try {
                 OutputFollower.followFirstTask(context, session, job.getUid());
             } finally {
@@ -281,7 +282,7 @@ final class Srun extends SlurmCommand {
     }
 
     /** What the new job's own srun is to run. */
-    private static List<String> commands(List<SlurmOptions> components, boolean strict, Submitter submitter) {
+    private static List<String> commands(List<SlurmOptions> components, SlurmMode mode, Submitter submitter) {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < components.size(); at++) {
             SlurmOptions component = components.get(at);
@@ -311,7 +312,7 @@ final class Srun extends SlurmCommand {
             }
             component
                     .get("cpus-per-task")
-                    .filter(count -> strict)
+                    .filter(count -> mode.fillsCpusWithTasks())
                     .ifPresent(count -> words.add("--cpus-per-task=" + count));
             if (ContainerOptions.areGiven(component)) {
                 words.add("--" + ContainerOptions.OWN_JOB);

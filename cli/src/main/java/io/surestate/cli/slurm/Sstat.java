@@ -56,7 +56,7 @@ final class Sstat extends SlurmCommand {
                 new AccountingTable<>(columns, options.get("format").orElse(DEFAULT), options);
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            boolean allSteps = options.has("allsteps") && cluster.isStrictSlurm();
+            boolean allSteps = options.has("allsteps") && cluster.mode().listsStepsUnasked();
             if (allSteps || steps.stream().anyMatch(StepId::isNumbered)) {
                 StepLookup.prepare(context);
             }

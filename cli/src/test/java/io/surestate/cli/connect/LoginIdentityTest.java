@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -254,11 +255,27 @@ class LoginIdentityTest {
     }
 
     @Test
-    void aDefaultAddressThatRefusesIsNotWaitedFor() {
-        Endpoint nobody = Endpoint.parse("127.0.0.1:" + FreePorts.take(1).get(0));
+    void aDefaultAddressThatRefusesIsWaitedForUnlessTheCommandWasTypedAtAPrompt() {
+        Endpoint unused = Endpoint.parse("127.0.0.1:" + FreePorts.take(1).get(0));
+        List<String> advice = new ArrayList<>();
 
-        DefaultServer.requireListening(Endpoint.parse(cluster.address()));
-        assertThatThrownBy(() -> DefaultServer.requireListening(nobody))
+        DefaultServer.check(Endpoint.parse(cluster.address()), inForegroundGroup(70), advice::add);
+        assertThatThrownBy(() -> DefaultServer.check(unused, inForegroundGroup(70), advice::add))
                 .hasMessageContaining("no cluster is configured");
+        assertThat(advice).isEmpty();
+
+        DefaultServer.check(unused, inForegroundGroup(7), advice::add);
+        DefaultServer.check(unused, inForegroundGroup(-1), advice::add);
+        assertThat(advice).hasSize(2).allMatch(text -> text.contains("no cluster is configured"));
+    }
+
+    /** The caller is process 70. */
+    private static Caller inForegroundGroup(int group) {
+        return new Caller() {
+            @Override
+            public byte[] read(Path file, int bytesMax) {
+                return ("70 (a) b) S 7 70 7 34816 " + group + " 0").getBytes(StandardCharsets.US_ASCII);
+            }
+        };
     }
 }

@@ -153,9 +153,15 @@ class ListingsTest {
     }
 
     @Test
-    void anUnknownNodeIsAnError() {
-        assertThat(run("squeue -w nowhere"))
-                .matches(run -> run.code() == 1 && run.err().contains("Invalid node name nowhere"));
+    void anUnknownNodeIsAnErrorOnlyInStrictMode() {
+        assertThat(run("squeue -h -o %i -w nowhere,gone," + job.getTasks(0).getNode()))
+                .matches(run -> run.code() == 0 && run.out().equals("31\n"))
+                .matches(run -> run.err().startsWith("squeue: warning: Invalid node name nowhere and"));
+        assertThat(run("scancel -Q -w nowhere"))
+                .matches(run -> run.code() == 0 && run.err().isEmpty());
+        beStrict();
+        assertThat(List.of(run("squeue -w nowhere"), run("scancel -w nowhere")))
+                .allMatch(run -> run.code() == 1 && run.err().contains("Invalid node name nowhere"));
     }
 
     @Test
@@ -171,11 +177,22 @@ class ListingsTest {
     }
 
     @Test
-    void rootSeesTheJobsOfAllUsers() {
+    void rootSeesTheJobsOfAllUsersInStrictMode() {
+        user = "root";
+        assertThat(printed("sacct -nP -o JobID")).isEmpty();
+        beStrict();
+        user = "bob";
         assertThat(printed("sacct -nP -o JobID")).isEmpty();
         user = "root";
-        assertThat(printed("sacct -nP -o JobID")).isEqualTo("31");
+        assertThat(printed("sacct -XnP -o JobID")).isEqualTo("31");
         assertThat(printed("sacct -nP -o JobID -u root")).isEmpty();
+    }
+
+    @Test
+    void aJobThatStatesNoUserIdShowsTheName() {
+        job.getJobBuilder().getSpecBuilder().getGroupsBuilder(0).clearEnv();
+
+        assertThat(printed("squeue -h -O UserID")).isNotEmpty().isEqualTo(printed("squeue -h -O UserName"));
     }
 
     @Test

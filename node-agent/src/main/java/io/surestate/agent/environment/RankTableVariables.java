@@ -6,6 +6,7 @@ import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.TaskGroup;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Chooses the variables that name a gang's rank table. With {@code RANK_TABLE_FILE}, torch_npu builds its default communicator
@@ -22,6 +23,9 @@ final class RankTableVariables {
 
     private static final String REQUEST = "SSCTL_RANK_TABLE";
 
+    /** These programs form a world on each node, or one of their own choosing, and need no table. */
+    private static final Pattern OWN_WORLDS = Pattern.compile("\\bray\\s+(start|symmetric-run)\\b|\\bvllm\\s+serve\\b");
+
     private RankTableVariables() {}
 
     static List<String> names(DesiredTask task, long ranks) {
@@ -29,24 +33,34 @@ final class RankTableVariables {
         if (value(group, HCCL).isPresent() || value(group, MINDIE).isPresent()) {
             return List.of(OWN);
         }
-        return isRequested(group) || isOneWorld(task, ranks) ? List.of(OWN, MINDIE, HCCL) : List.of(OWN, MINDIE);
+        return isWanted(task, ranks) ? List.of(OWN, MINDIE, HCCL) : List.of(OWN, MINDIE);
     }
 
-    /** A batch script is a word of the command. */
-    private static boolean isRequested(TaskGroup group) {
-        return value(group, REQUEST).equals(Optional.of("1"))
-                || group.getCommandList().stream().anyMatch(word -> word.contains(HCCL));
-    }
-
-    /** Whether the gang is one group that declares a process for each NPU. */
-    private static boolean isOneWorld(DesiredTask task, long ranks) {
+    /** A launcher in a file of its own cannot be recognized, so a gang is one world unless something shows that it is not. */
+    private static boolean isWanted(DesiredTask task, long ranks) {
         TaskGroup group = task.getGroup();
-        long perTask = value(group, "PET_NPROC_PER_NODE")
+        Optional<String> request = value(group, REQUEST).filter(text -> text.matches("[01]"));
+        if (request.isPresent()) {
+            return request.get().equals("1");
+        }
+        // A batch script is a word of the command.
+        String command = String.join(" ", group.getCommandList());
+        if (command.contains(HCCL)) {
+            return true;
+        }
+        if (group.getCount() != task.getGang().getTasks()) {
+            return false;
+        }
+        Optional<Long> perTask = value(group, "PET_NPROC_PER_NODE")
                 .filter(text -> text.matches("[0-9]{1,4}"))
-                .map(Long::valueOf)
-                .orElse(1L);
-        long processes = BatchSupervisor.runs(group) ? BatchSupervisor.tasks(group) : group.getCount() * perTask;
-        return group.getCount() == task.getGang().getTasks() && processes == ranks;
+                .map(Long::valueOf);
+        boolean isScript = BatchSupervisor.runs(group);
+        long processes = isScript ? BatchSupervisor.tasks(group) : group.getCount() * perTask.orElse(1L);
+        // Only the tasks of a service drain.
+        boolean isOtherWorld = (perTask.isPresent() && !isScript)
+                || task.getDrains()
+                || OWN_WORLDS.matcher(command).find();
+        return processes == ranks || !isOtherWorld;
     }
 
     private static Optional<String> value(TaskGroup group, String name) {

@@ -7,11 +7,8 @@ import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.daemon.LinearPattern;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,25 +16,15 @@ import java.util.stream.Stream;
  * Not thread-safe; may block.
  */
 final class OutputSigns {
-    /** Of one look at a task. */
+    /** One sample reads at most so much of a task. */
     private static final long BYTES_MAX = 1 << 20;
 
     private static final long MATCHING_STEPS_MAX = 16 << 20;
-    private static final int OWN_LINES_MAX = 8_192;
-
-    /** Of {@code srun --label}. */
-    private static final Pattern LABEL = Pattern.compile("^ *[0-9]+: ");
-
-    private static final Pattern OWN_MESSAGE = Pattern.compile("(srun|salloc|sbatch|ssctl|surestate): ");
 
     private final TaskDirectory directory;
     private final Optional<LinearPattern> pattern;
     private final long bytesMax;
     private final GrowingFiles outputs = new GrowingFiles();
-    private final GrowingFiles commands = new GrowingFiles();
-
-    /** The hashes of the lines that Surestate's commands have printed in the task, the oldest first. */
-    private final Set<Integer> ownLines = new LinkedHashSet<>();
 
     private long mark;
 
@@ -68,56 +55,26 @@ final class OutputSigns {
         return bytesMax;
     }
 
-    /** Whether the task's own streams or its steps have shown progress since the call before. */
+    /** Returns whether the task's own streams or its steps have shown progress since the call before. */
     boolean printed() {
         String[] parts = directory.output().toFile().list((parent, name) -> name.startsWith("std"));
         Stream<Path> streams = Stream.of(parts == null ? new String[0] : parts).map(directory.output()::resolve);
-        Growth growth =
-                outputs.read(sources(Stream.concat(streams, copies(StepProtocol.STEP_OUTPUT_SUFFIX))), bytesMax);
+        Growth growth = outputs.read(sources(Stream.concat(streams, stepCopies())), bytesMax);
         long before = mark;
         mark = FileSigns.of(directory.stepOutputMark());
         return isProgress(growth) || mark != before;
     }
 
-    /** A command writes its copy first, so that is read last. */
     boolean isProgress(Growth growth) {
-        if (!growth.texts().isEmpty()) {
-            readOwnLines();
-        }
         return growth.unread()
                 || growth.texts().stream()
                         .flatMap(String::lines)
-                        .anyMatch(line -> !isOwn(line)
-                                && (pattern.isEmpty() || pattern.get().occursIn(line)));
+                        .anyMatch(line -> pattern.isEmpty() || pattern.get().occursIn(line));
     }
 
-    private boolean isOwn(String line) {
-        String unlabelled = LABEL.matcher(line).replaceFirst("");
-        return ownLines.contains(line.hashCode())
-                || ownLines.contains(unlabelled.hashCode())
-                || OWN_MESSAGE.matcher(unlabelled).lookingAt();
-    }
-
-    private void readOwnLines() {
-        commands.read(sources(copies(StepProtocol.COMMAND_OUTPUT_SUFFIX)), 2 * BYTES_MAX).texts().stream()
-                .flatMap(String::lines)
-                .forEach(line -> {
-                    ownLines.remove(line.hashCode());
-                    ownLines.add(line.hashCode());
-                    if (ownLines.size() > OWN_LINES_MAX) {
-                        ownLines.remove(ownLines.iterator().next());
-                    }
-                });
-    }
-
-    /** Returns a number that changes when one of Surestate's commands starts or prints in the task. */
-    long commandSign() {
-        return FileSigns.of(directory.watchFile(StepProtocol.COMMAND_OUTPUT_SUFFIX))
-                + FileSigns.of(directory.work().resolve(StepProtocol.STEP_LOG_FILE));
-    }
-
-    private Stream<Path> copies(String suffix) {
-        return Stream.of(suffix + StepProtocol.OLDER_COPY_SUFFIX, suffix).map(directory::watchFile);
+    private Stream<Path> stepCopies() {
+        return Stream.of(StepProtocol.OLDER_COPY_SUFFIX, "")
+                .map(older -> directory.watchFile(StepProtocol.STEP_OUTPUT_SUFFIX + older));
     }
 
     private static List<Source> sources(Stream<Path> files) {

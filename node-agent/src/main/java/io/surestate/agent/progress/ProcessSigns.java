@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /** Tells whether a task that prints nothing loads, saves or compiles. Not thread-safe; may block. */
 final class ProcessSigns {
-    /** Far above what monitoring threads and heartbeats cause. */
+    /** This is far above what monitoring threads and heartbeats cause. */
     private static final long BYTES_PER_SECOND_MIN = 512 << 10;
 
     /** A script inherits the counters of the commands that it ran. This is far above what the starts of Surestate's own cause. */
@@ -27,11 +27,11 @@ final class ProcessSigns {
     private record Counters(Transfers own, Transfers withChildren) {}
 
     /**
-     * Whether the working processes have done so since the call before.
+     * Returns whether the working processes have done so since the call before.
      *
-     * @param commandsRan whether one of Surestate's commands has started meanwhile
+     * @param stepsRan says whether a step has started or ended meanwhile
      */
-    boolean areBusy(Members members, List<Member> working, boolean commandsRan, long nowMillis) {
+    boolean areBusy(Members members, List<Member> working, boolean stepsRan, long nowMillis) {
         Map<ProcessId, Counters> counters = new HashMap<>();
         long own = 0;
         long withChildren = 0;
@@ -47,7 +47,7 @@ final class ProcessSigns {
                 .filter(id -> !counters.containsKey(id))
                 .collect(Collectors.toSet());
         long inheritedMin =
-                commandsRan || !othersNow.containsAll(others) ? INHERITED_BYTES_PER_SECOND_MIN : BYTES_PER_SECOND_MIN;
+                stepsRan || !othersNow.containsAll(others) ? INHERITED_BYTES_PER_SECOND_MIN : BYTES_PER_SECOND_MIN;
         double seconds = Math.max(1, nowMillis - lastMillis) / 1_000.0;
         boolean transfers =
                 lastMillis >= 0 && (own >= BYTES_PER_SECOND_MIN * seconds || withChildren >= inheritedMin * seconds);

@@ -4,6 +4,7 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.progress.GrowingFiles.Growth;
+import io.surestate.api.StepProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ final class TaskSigns {
     private final ProcessSigns processes = new ProcessSigns();
     private final PipeSigns pipes = new PipeSigns();
 
-    /** Belongs to the worker while a read is pending. */
+    /** This belongs to the worker while a read is pending. */
     private final GrowingFiles redirects = new GrowingFiles();
 
     private Optional<CompletableFuture<Growth>> pendingRead = Optional.empty();
@@ -33,7 +34,7 @@ final class TaskSigns {
     private long touched;
     private long step;
     private long unpublished;
-    private long commands;
+    private long steps;
 
     TaskSigns(DriverSettings settings, TaskDirectory directory, Executor workers, KnownTask task, long nowMillis) {
         this.settings = settings;
@@ -66,12 +67,11 @@ final class TaskSigns {
     /** Reads the signs that need the task's processes or a shared file system. */
     void scan(KnownTask task, Members members, long nowMillis) {
         List<Member> working = members.working();
-        long commandsNow = output.commandSign();
-        boolean commandsRan = commandsNow != commands;
-        commands = commandsNow;
+        long stepsNow = FileSigns.of(directory.work().resolve(StepProtocol.STEP_LOG_FILE));
+        boolean stepsRan = stepsNow != steps;
+        steps = stepsNow;
         PipeSigns.Flow flow = pipes.flow(working);
-        boolean needsContent = commandsRan || output.hasPattern();
-        boolean piped = flow == PipeSigns.Flow.HELD_BACK || (flow == PipeSigns.Flow.PASSED_ON && !needsContent);
+        boolean piped = flow == PipeSigns.Flow.HELD_BACK || (flow == PipeSigns.Flow.PASSED_ON && !output.hasPattern());
         Optional<Growth> redirected = readRedirects(working);
         if (redirected.filter(output::isProgress).isPresent() || piped) {
             progress = progress.printed(nowMillis, timeoutMillis);
@@ -79,7 +79,7 @@ final class TaskSigns {
         long unpublishedNow = settings.checkpoints(task.desired())
                 .map(own -> FileSigns.ofUnpublished(own.path()))
                 .orElse(0L);
-        boolean busy = !output.hasPattern() && processes.areBusy(members, working, commandsRan, nowMillis);
+        boolean busy = !output.hasPattern() && processes.areBusy(members, working, stepsRan, nowMillis);
         if (busy || redirected.isEmpty() || (unpublishedNow != unpublished && unpublishedNow != 0)) {
             progress = progress.busy(nowMillis);
         }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 record StepModules(SortedMap<String, String> texts) {
     private static final List<String> NAMES = List.of(
             "Batch",
+            "CommandFiles",
             "Container",
             "Container/Accounts",
             "Container/Confine",
@@ -58,6 +59,7 @@ record StepModules(SortedMap<String, String> texts) {
             "Process",
             "Protocol",
             "Pty",
+            "SlurmMode",
             "Supervisor");
     private static final String PLACEHOLDER = "        # The agent replaces this line.\n";
 

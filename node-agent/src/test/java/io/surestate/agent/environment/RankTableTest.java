@@ -47,7 +47,8 @@ class RankTableTest {
         Map<String, String> variables =
                 files.rankTableVariables(DesiredTask.newBuilder().setGang(gang).build());
         String file = work.resolve(".surestate/hccl.json").toString();
-        assertThat(variables).isEqualTo(Map.of("SURESTATE_RANK_TABLE", file, "RANKTABLEFILE", file));
+        assertThat(variables)
+                .isEqualTo(Map.of("SURESTATE_RANK_TABLE", file, "RANKTABLEFILE", file, "RANK_TABLE_FILE", file));
         return JSON.readTree(Files.readString(Path.of(file)));
     }
 
@@ -98,6 +99,17 @@ class RankTableTest {
                 .containsOnlyKeys("SURESTATE_RANK_TABLE");
     }
 
+    @Test
+    void aReplicaOfAServiceIsNotTakenForOneWorld() {
+        DesiredTask.Builder task = DesiredTask.newBuilder()
+                .setGang(gang("7 7", true).toBuilder().setTasks(2))
+                .setDrains(true);
+        task.getGroupBuilder().setCount(2).addCommand("./serve.sh");
+
+        assertThat(HostFiles.in(work, Path.of("launcher")).rankTableVariables(task.build()))
+                .containsOnlyKeys("SURESTATE_RANK_TABLE", "RANKTABLEFILE");
+    }
+
     /** The gang has four NPUs. */
     @ParameterizedTest
     @CsvSource({
@@ -110,9 +122,12 @@ class RankTableTest {
         "2, 2, mindie, SSCTL_RANK_TABLE=1, true",
         "2, 2, sh -c cat<$RANK_TABLE_FILE, A=b, true",
         "2, 2, surestate-batch tasks=4 -- script, A=b, true",
-        "2, 2, surestate-batch tasks=2 -- ray, A=b, false"
+        "2, 2, ./launch.sh, A=b, true",
+        "2, 2, surestate-batch tasks=2 -- ./launch.sh, A=b, true",
+        "4, 4, python train.py, SSCTL_RANK_TABLE=0, false",
+        "2, 2, surestate-batch tasks=2 -- ray start --head, A=b, false"
     })
-    void hcclGetsTheTableOnlyInOneWorldOrOnRequest(int tasks, int ofGroup, String command, String env, boolean set) {
+    void hcclGetsTheTableUnlessTheGangIsSeveralWorlds(int tasks, int ofGroup, String command, String env, boolean set) {
         DesiredTask.Builder task =
                 DesiredTask.newBuilder().setGang(gang("7 7", true).toBuilder().setTasks(tasks));
         String[] variable = env.split("=", 2);

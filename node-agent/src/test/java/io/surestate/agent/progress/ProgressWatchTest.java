@@ -214,18 +214,12 @@ class ProgressWatchTest {
     }
 
     @Test
-    void whatOurCommandsPrintIsNoProgress() throws IOException {
-        Path output = directory.resolve("out/stdout.000000000");
-        for (int round = 0; round < 6; round++) {
-            append(directory.resolve("work/.surestate-watch-commands"), "JOBID TIME\n7 0:0" + round + "\n");
-            append(output, "JOBID TIME\n 3: 7 0:0" + round + "\nsrun: waiting for CPUs\n");
-            append(directory.resolve("work/.surestate-steps"), "start " + round + "\n");
-            var unused = after(2);
+    void whatOurCommandsPrintIsProgress() throws IOException {
+        for (String line : List.of("JOBID TIME\n", "JOBID TIME\n", "srun: waiting for CPUs\n")) {
+            assertThat(after(12)).hasSize(1);
+            append(directory.resolve("out/stdout.000000000"), line);
+            assertThat(after(1)).isEmpty();
         }
-        assertThat(after(1)).hasSize(1);
-
-        append(output, ".");
-        assertThat(after(1)).isEmpty();
     }
 
     @ParameterizedTest
@@ -256,12 +250,12 @@ class ProgressWatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theReadsOfAVisitorOrOfOurCommandsAreNoProgress(boolean visitor) throws IOException {
+    void theReadsOfAVisitorOrOfSrunAreNoProgress(boolean visitor) throws IOException {
         open(visitor ? ProcessHandle.current().pid() : -1, "");
         Process script = start("echo; while read line; do head -c 8M /dev/zero >/dev/null; echo; done");
         for (int round = 0; round < 12; round++) {
             if (!visitor) {
-                append(directory.resolve("work/.surestate-watch-commands"), "\n");
+                append(directory.resolve("work/.surestate-steps"), "start " + round + "\n");
             }
             step(script, "");
             var unused = after(1);

@@ -37,6 +37,26 @@ public final class ServiceKind extends ResourceKind<Service> {
         return ServiceAdmission.admit(service);
     }
 
+    /**
+     * Returns the admitted service with the default that 0.4.0 gave its omitted {@code unreadyTimeout}, if it then describes a stored
+     * version. An unchanged file therefore starts no rollout after an upgrade. Only the server that takes the request runs this.
+     */
+    public Service withStoredDefaults(ClusterState state, Service given, Service admitted) {
+        Service stored = in(state).get(nameOf(admitted));
+        if (stored == null || given.getReadiness().getUnreadyTimeoutMillis() != 0) {
+            return admitted;
+        }
+        Service.Builder kept = admitted.toBuilder();
+        kept.getReadinessBuilder().setUnreadyTimeoutMillis(ServiceLimits.UNREADY_TIMEOUT_MILLIS_FIRST_DEFAULT);
+        return Stream.of(Services.version(stored), stored.getStatus().getStable())
+                .filter(version -> Services.restarts(admitted, version) || Services.restarts(kept.build(), version))
+                .findFirst()
+                .map(version -> admitted.toBuilder()
+                        .setReadiness(version.getReadiness())
+                        .build())
+                .orElse(admitted);
+    }
+
     @Override
     public int level() {
         return FeatureLevels.SERVICES;

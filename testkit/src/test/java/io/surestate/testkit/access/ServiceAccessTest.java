@@ -37,6 +37,25 @@ class ServiceAccessTest {
         }
     }
 
+    /** The first file states the default that 0.4.0 has stored for the others. */
+    @Test
+    void aFileKeepsTheDefaultThatItsVersionIsStoredWith() throws IOException {
+        try (SecuredCluster cluster = new SecuredCluster(directory)) {
+            String user = cluster.token("ada --role user --tenant vision");
+            String service = "service: {name: chat, replicas: 0, template: {command: serve, ports: [http]}}";
+            succeed(cluster, user, "apply" + file(service.replace("0,", "0, readiness: {unreadyTimeout: 1m},")));
+
+            assertThat(succeed(cluster, user, "diff --exit-code" + file(service)))
+                    .isEmpty();
+            assertThat(succeed(cluster, user, "apply" + file(service))).contains("unchanged");
+            assertThat(succeed(cluster, user, "diff" + file(service.replace("0,", "2,"))))
+                    .contains("replicas")
+                    .doesNotContain("unreadyTimeout");
+            assertThat(succeed(cluster, user, "diff" + file(service.replace("serve,", "other,"))))
+                    .contains("+ readiness.unreadyTimeout: 10m");
+        }
+    }
+
     @Test
     void usersManageOnlyTheServicesOfTheirTenant() throws IOException {
         try (SecuredCluster cluster = new SecuredCluster(directory)) {

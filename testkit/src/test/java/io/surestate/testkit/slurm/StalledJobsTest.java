@@ -42,8 +42,9 @@ class StalledJobsTest extends TwoNodeSlurm {
                         "srun -u sh dots | gzip >packed",
                         "sh dots >log",
                         "sh dots | gzip >packed2",
-                        "kept=$(sh dots)"))
-                .hasSize(5)
+                        "kept=$(sh dots)",
+                        "touch $SURESTATE_PROGRESS_FILE; for turn in $(seq 12); do squeue; sleep 1; done"))
+                .hasSize(6)
                 .containsOnly("none");
     }
 
@@ -67,12 +68,12 @@ class StalledJobsTest extends TwoNodeSlurm {
     }
 
     @Test
-    void messagesOfSrunDoNotHideAHangAndATaskThatLeftIsNamed() throws Exception {
+    void silentStepsDoNotHideAHangAndATaskThatLeftIsNamed() throws Exception {
         String hang = "touch $SURESTATE_PROGRESS_FILE; ";
 
         List<String> outcomes = outcomes(
                 "--stall-timeout=6s",
-                hang + "while sleep 0.2; do srun -n1 false; done",
+                hang + "while sleep 0.2; do srun -n1 true; done",
                 hang + "srun -O -n3 sh -c '[ $SLURM_PROCID = 1 ] || sleep 600'");
 
         assertThat(outcomes).hasSize(2).allMatch(outcome -> outcome.startsWith("no progress"));

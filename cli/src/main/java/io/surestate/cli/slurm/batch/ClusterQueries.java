@@ -286,8 +286,8 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     }
 
     @Override
-    public boolean isStrictSlurm() {
-        return meta().getQueueSettings().getStrictSlurm();
+    public SlurmMode mode() {
+        return SlurmMode.of(meta());
     }
 
     /** Whether the cluster or a node has this consumable resource. */

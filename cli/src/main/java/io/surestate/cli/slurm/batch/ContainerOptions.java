@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.cli.input.ContainerValues;
 import io.surestate.cli.input.Submitter;
@@ -122,11 +121,11 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
 
     /** Where the account's home appears. In strict Slurm mode, that of a remapped root is {@code /root}, as under enroot. */
     private Optional<String> homeInContainer() {
-        return home().map(home -> options.has(REMAP_ROOT) && isStrict() ? "/root" : home);
+        return home().map(home -> options.has(REMAP_ROOT) && mode().mountsHomeOnRoot() ? "/root" : home);
     }
 
-    private boolean isStrict() {
-        return submitter.environment().containsKey(StepProtocol.STRICT_VARIABLE);
+    private SlurmMode mode() {
+        return SlurmMode.ofJob(submitter.environment());
     }
 
     public boolean saves() {
@@ -194,7 +193,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         homeInContainer().ifPresent(home -> fields.addAll(List.of("variable HOME=" + home, "container-env HOME")));
         savedFile().ifPresent(file -> fields.add(SAVE + " " + file));
         Stream.of(ENTRYPOINT, ENTRYPOINT_LOG).filter(options::has).forEach(name -> fields.add(name + " 1"));
-        if (options.has(ENTRYPOINT) && isStrict()) {
+        if (options.has(ENTRYPOINT) && mode().runsEntrypointOncePerNode()) {
             fields.add("container-entrypoint-once 1");
         }
         if (options.has(AS_TASKS)) {

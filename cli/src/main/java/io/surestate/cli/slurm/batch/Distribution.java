@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.Names;
+import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,11 +54,16 @@ public record Distribution(String text, int planeSize) {
     }
 
     /** Adds what {@code SLURM_HOSTFILE} and {@code SLURM_DIST_PLANESIZE} say. */
-    static void addDefaults(SlurmOptions options, Map<String, String> environment) {
+    static void addDefaults(SlurmOptions options, Submitter submitter) {
+        Map<String, String> environment = submitter.environment();
         String file = environment.getOrDefault("SLURM_HOSTFILE", "");
         if (!file.isEmpty() && !options.has("nodelist") && !options.has("nodefile")) {
-            options.put("nodelist", file.contains("/") ? file : "./" + file, "SLURM_HOSTFILE: ");
-            options.put(OPTION, ARBITRARY);
+            if (submitter.caller().status(submitter.directory().resolve(file)).isPresent()) {
+                options.put("nodelist", file.contains("/") ? file : "./" + file, "SLURM_HOSTFILE: ");
+                options.put(OPTION, ARBITRARY);
+            } else {
+                submitter.warn("ignored: " + Names.message("SLURM_HOSTFILE", file, "a file that exists"));
+            }
         }
         String size = environment.get("SLURM_DIST_PLANESIZE");
         options.get(OPTION)

@@ -1,11 +1,10 @@
 package io.surestate.cli.slurm.batch;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The variables that set options of sbatch, salloc and srun. The command line wins over them. */
@@ -44,12 +43,14 @@ public final class InputVariables {
 
     private InputVariables() {}
 
-    /** The options by variable. */
+    /** Returns the options by variable, in the order of the entries. */
     private static Map<String, String> named(String prefix, String entries) {
-        return Stream.of(entries.strip().split("\\s+", -1))
-                .map(entry -> entry.split("=", 2))
-                .collect(Collectors.toUnmodifiableMap(
-                        entry -> SbatchOptions.variable(prefix, entry[entry.length - 1]), entry -> entry[0]));
+        Map<String, String> names = new LinkedHashMap<>();
+        for (String entry : entries.strip().split("\\s+", -1)) {
+            String[] parts = entry.split("=", 2);
+            names.put(SbatchOptions.variable(prefix, parts[parts.length - 1]), parts[0]);
+        }
+        return names;
     }
 
     /** The names of those that srun reads wherever it runs. */
@@ -58,10 +59,10 @@ public final class InputVariables {
                 .toList();
     }
 
-    /** @param prefix {@code SBATCH_} or {@code SALLOC_} */
+    /** Reads the variables with the prefix {@code SBATCH_} or {@code SALLOC_}. Of two that exclude each other, the later entry counts. */
     static SlurmOptions ofJob(String prefix, OptionSyntax syntax, Map<String, String> environment) {
         SlurmOptions options = new SlurmOptions();
-        Map<String, String> names = new TreeMap<>(named(prefix, OF_JOBS + OF_JOBS_AND_STEPS + OF_SBATCH_AND_SALLOC));
+        Map<String, String> names = named(prefix, OF_JOBS + OF_JOBS_AND_STEPS + OF_SBATCH_AND_SALLOC);
         names.values().removeIf(name -> !syntax.declares(name));
         names.put("SLURM_HINT", "hint");
         values(names, syntax, environment)
@@ -85,7 +86,7 @@ public final class InputVariables {
     /** As in Slurm, a flag is set by no value, {@code yes} or a number other than 0. */
     private static Map<String, String> values(
             Map<String, String> names, OptionSyntax syntax, Map<String, String> environment) {
-        Map<String, String> values = new TreeMap<>();
+        Map<String, String> values = new LinkedHashMap<>();
         names.forEach((variable, name) -> {
             String value = environment.get(variable);
             if (value == null) {

@@ -27,9 +27,9 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
 
     /** Takes the fewest nodes that the options allow and on which the job fits; without --nodes, at least the partition's minimum.
      * In strict Slurm mode, it takes as many of a range as are free now. */
-    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster, int partitionMin, boolean strict) {
+    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster, int partitionMin, SlurmMode mode) {
         if (Distribution.of(options).isArbitrary()) {
-            return ofHostList(options, strict);
+            return ofHostList(options, mode);
         }
         Optional<Integer> tasks = options.count("ntasks");
         int needed = tasks.flatMap(all -> options.count("ntasks-per-node").map(each -> Values.divideUp(all, each)))
@@ -50,9 +50,9 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         int most = Math.max(floor, Math.min(max, tasks.orElse(max)));
         int fewest = Math.max(floor, Math.min(min, most));
         boolean overcommits = options.has("overcommit");
-        IntFunction<NodeShare> sized = count -> on(count, options, overcommits && strict);
+        IntFunction<NodeShare> sized = count -> on(count, options, overcommits && mode.overcommitsAlways());
         int possible = Math.min(most, cluster.size());
-        boolean widest = strict && options.has("nodes") && !options.has("use-min-nodes");
+        boolean widest = mode.takesMostNodesOfRange() && options.has("nodes") && !options.has("use-min-nodes");
         Stream<NodeShare> free = IntStream.iterate(widest ? possible : 0, count -> count > fewest, count -> count - 1)
                 .mapToObj(sized)
                 .filter(share -> cluster.stream().filter(share::isFreeOn).count() >= share.nodes());
@@ -63,13 +63,13 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
     }
 
     /** Every node gets the share of the one that the list names most often. */
-    private static NodeShare ofHostList(SlurmOptions options, boolean strict) {
+    private static NodeShare ofHostList(SlurmOptions options, SlurmMode mode) {
         Map<String, Long> counts = options.hostsInOrder("nodelist").stream()
                 .collect(Collectors.groupingBy(host -> host, Collectors.counting()));
         SlurmOptions even = new SlurmOptions();
         even.putAll(options);
         even.put("ntasks", Long.toString(Collections.max(counts.values()) * counts.size()));
-        return on(counts.size(), even, strict && options.has("overcommit"));
+        return on(counts.size(), even, mode.overcommitsAlways() && options.has("overcommit"));
     }
 
     /** The lower (1) or upper (2) bound of {@code --nodes}. */

@@ -24,7 +24,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                 || cluster.hardware().values().stream().anyMatch(node -> node.getJobClassesCount() > 0);
         Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
         List<String> named = options.list("partition");
-        if (!named.isEmpty() && cluster.isStrictSlurm()) {
+        if (!named.isEmpty() && cluster.mode().refusesUnknownPartition()) {
             named.stream()
                     .filter(name -> !name.equals("all")
                             && !classes.containsKey(name)

@@ -23,7 +23,7 @@ final class RequestVariables {
     private RequestVariables() {}
 
     static Map<String, String> of(
-            SlurmOptions options, NodeShare share, String name, boolean strict, Submitter submitter) {
+            SlurmOptions options, NodeShare share, String name, SlurmMode mode, Submitter submitter) {
         Map<String, String> env = new TreeMap<>(Distribution.of(options).variables());
         env.put("SLURM_JOB_NAME", name);
         Segments.addVariable(options, env);
@@ -51,13 +51,11 @@ final class RequestVariables {
         }
         if (options.has(SbatchJob.SRUN_JOB)) {
             env.put(StepProtocol.SRUN_JOB_VARIABLE, "1");
-        } else if (strict) {
+        } else if (mode.limitsStepsToExport()) {
             // srun then exports no more than sbatch did.
             options.get("export").ifPresent(items -> env.put("SLURM_EXPORT_ENV", items));
         }
-        if (strict) {
-            env.put(StepProtocol.STRICT_VARIABLE, "1");
-        }
+        env.putAll(mode.jobVariables());
         return env;
     }
 }

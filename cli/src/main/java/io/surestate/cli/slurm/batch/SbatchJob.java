@@ -71,9 +71,8 @@ public final class SbatchJob {
 
         int featureLevel();
 
-        /** Whether commands follow Slurm also where Surestate's default differs. */
-        default boolean isStrictSlurm() {
-            return false;
+        default SlurmMode mode() {
+            return SlurmMode.DEFAULT;
         }
 
         /** The names of the node pools. */
@@ -167,7 +166,7 @@ public final class SbatchJob {
     /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
-        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes(), cluster.isStrictSlurm())
+        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes(), cluster.mode())
                 .tasks();
         new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
         return spec.build();
@@ -175,8 +174,7 @@ public final class SbatchJob {
 
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
         Map<String, NodeUsage> nodes = nodes();
-        NodeShare share =
-                NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.isStrictSlurm());
+        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.mode());
         JobSpec.Builder spec = scheduling()
                 .setJobClass(choice().jobClass())
                 .setQos(choice().qos())
@@ -196,12 +194,12 @@ public final class SbatchJob {
         }
         if (group.getCount() > 1) {
             new Segments(options, hardwareFor(share, nodes), cluster.featureLevel(), submitter)
-                    .applyTo(group, cluster.isStrictSlurm());
+                    .applyTo(group, cluster.mode());
         }
         files(group);
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
         Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
-        environment.putAll(RequestVariables.of(options, share, name(), cluster.isStrictSlurm(), submitter));
+        environment.putAll(RequestVariables.of(options, share, name(), cluster.mode(), submitter));
         // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
         environment.putIfAbsent("PERL_BADLANG", "0");
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));

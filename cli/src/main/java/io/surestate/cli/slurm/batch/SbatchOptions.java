@@ -158,7 +158,7 @@ public final class SbatchOptions {
         for (String stream : List.of("input", "output", "error")) {
             options.get(stream).map(FileNames::withoutEscapes).ifPresent(name -> options.put(stream, name));
         }
-        Distribution.addDefaults(options, submitter.environment());
+        Distribution.addDefaults(options, submitter);
         options.get("nodefile").ifPresent(file -> options.put("nodelist", file.contains("/") ? file : "./" + file));
         for (String item : options.list("tres-per-task")) {
             Matcher amount = PER_TASK.matcher(item);

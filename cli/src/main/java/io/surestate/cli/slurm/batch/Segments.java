@@ -44,10 +44,10 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
     }
 
     /** Constrains a group that has one task on each of several nodes. */
-    void applyTo(TaskGroup.Builder group, boolean strictSlurm) {
+    void applyTo(TaskGroup.Builder group, SlurmMode mode) {
         Optional<Integer> requested = size(options);
         if (requested.isEmpty()) {
-            keepInOneBlock(group, strictSlurm);
+            keepInOneBlock(group, mode);
             return;
         }
         // As in Slurm, a job that is smaller than a segment lies in one block.
@@ -65,10 +65,10 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
     }
 
     /** An operator has declared the blocks. Discovered domains count only in strict mode, and for jobs that can use their links. */
-    private void keepInOneBlock(TaskGroup.Builder group, boolean strictSlurm) {
+    private void keepInOneBlock(TaskGroup.Builder group, SlurmMode mode) {
         boolean accelerated = group.getResources().getDevicesCount() > 0 || group.getAllDevices();
         List<NodeSpec> suitable = suitable(group);
-        (strictSlurm && accelerated ? LEVELS : List.of(BLOCK))
+        (mode.keepsJobInOneDomain() && accelerated ? LEVELS : List.of(BLOCK))
                 .stream()
                         .filter(level ->
                                 segments(suitable, level, group.getCount()) > 0 && coversAllKinds(suitable, level))

@@ -12,19 +12,19 @@ public final class SlurmPriority {
 
     private SlurmPriority() {}
 
-    public static int shown(JobSpec spec, boolean strict) {
-        if (!strict) {
+    public static int shown(JobSpec spec, SlurmMode mode) {
+        if (!mode.hasPositivePriorities()) {
             return spec.getPriority();
         }
         return spec.getHeld() ? 0 : NEUTRAL + spec.getPriority();
     }
 
     /** The job's priority for the value of an option, within the allowed range; empty if that asks for a hold. */
-    public static OptionalInt parse(String option, String text, boolean strict) {
+    public static OptionalInt parse(String option, String text, SlurmMode mode) {
         if (text.equalsIgnoreCase("top")) {
             return OptionalInt.of(JobLimits.PRIORITY_ABSOLUTE_MAX);
         }
-        if (!strict) {
+        if (!mode.hasPositivePriorities()) {
             return OptionalInt.of(SbatchJob.priority(option, text));
         }
         if (!text.matches("[0-9]{1,10}")) {

@@ -23,10 +23,11 @@ final class WaitOptions {
         if (spec.getMinTimeLimitMillis() == spec.getTimeLimitMillis()) {
             spec.clearMinTimeLimitMillis();
         }
-        options.get("priority", (option, text) -> SlurmPriority.parse(option, text, cluster.isStrictSlurm()))
+        options.get("priority", (option, text) -> SlurmPriority.parse(option, text, cluster.mode()))
                 .ifPresent(priority -> priority.ifPresentOrElse(spec::setPriority, () -> spec.setHeld(true)));
         Optional<Boolean> kills = options.get("kill-on-invalid-dep", WaitOptions::yesOrNo);
-        if (!Dependency.listOf(spec.getDependencies()).isEmpty() && !kills.orElseGet(() -> !cluster.isStrictSlurm())) {
+        if (!Dependency.listOf(spec.getDependencies()).isEmpty()
+                && !kills.orElseGet(() -> !cluster.mode().keepsUnsatisfiableJobPending())) {
             spec.getDependenciesBuilder().setKeepPending(true);
         }
         if (spec.getMinTimeLimitMillis() != 0 && cluster.featureLevel() < FeatureLevels.MIN_TIME_LIMIT) {

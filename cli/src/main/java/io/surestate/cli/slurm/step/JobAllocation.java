@@ -6,6 +6,7 @@ import io.surestate.api.v1.ExecStart;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
 import io.surestate.client.Credentials;
@@ -83,9 +84,9 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         return environment.getOrDefault(name, "");
     }
 
-    /** Whether the job was submitted in strict Slurm mode. */
-    boolean isStrict() {
-        return environment.containsKey(StepProtocol.STRICT_VARIABLE);
+    /** Returns the mode in which the job was submitted. */
+    SlurmMode mode() {
+        return SlurmMode.ofJob(environment);
     }
 
     public boolean hasId(String id) {

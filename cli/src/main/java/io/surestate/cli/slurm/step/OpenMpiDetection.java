@@ -3,8 +3,6 @@ package io.surestate.cli.slurm.step;
 import io.surestate.cli.CliException;
 import io.surestate.cli.slurm.batch.ContainerOptions;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,8 +14,7 @@ import java.util.stream.Stream;
 
 /** Decides whether a command needs the launcher of Open MPI, which does not speak PMI-1, and finds it. */
 final class OpenMpiDetection {
-    /** The names of a program's libraries are near its start. */
-    private static final int HEAD_BYTES = 4 << 20;
+
     /** MPICH and its derivatives have the version 12. */
     private static final Pattern OPEN_MPI = Pattern.compile("\0libmpi(_\\w+)?\\.so\\.(20|40|80)\0");
 
@@ -25,17 +22,14 @@ final class OpenMpiDetection {
     /** An indented import may never run. */
     private static final Pattern MPI4PY = Pattern.compile("(?m)(^|; *)(from|import) mpi4py\\b");
 
-    private final List<Path> path;
-    private final Path directory;
+    private final CommandFiles files;
 
-    /** @param directory the working directory of the tasks */
-    OpenMpiDetection(String path, Path directory) {
-        this.path = Stream.of(path.split(":", -1)).map(directory::resolve).toList();
-        this.directory = directory;
+    OpenMpiDetection(CommandFiles files) {
+        this.files = files;
     }
 
     /**
-     * The fields for the agent's {@code Step::OpenMpi}; none if the step does without.
+     * Returns the fields for the agent's {@code Step::OpenMpi}, or none if the step does without it.
      *
      * @param mpi the value of {@code --mpi}, in lower case
      */
@@ -67,10 +61,11 @@ final class OpenMpiDetection {
         return mpi.startsWith("pmix") || mpi.equals("openmpi");
     }
 
-    /** The launcher; empty if PMI-1 is enough. */
+    /** Returns the launcher, or nothing if PMI-1 is enough. */
     Optional<String> launcherFor(List<String> command, String mpi) throws IOException {
-        Optional<Path> program = find(command.get(0));
-        String head = head(program);
+        Optional<Path> program = files.find(command.get(0));
+        String head = files.programHead(command);
+        List<Path> path = files.path();
         // An environment's Python is often named by its path, without the environment on PATH.
         List<Path> launchers = Stream.concat(
                         program.map(Path::getParent).filter(own -> !path.contains(own)).stream(), path.stream())
@@ -102,22 +97,8 @@ final class OpenMpiDetection {
 
     /** Returns whether the program is linked against Open MPI or imports mpi4py. */
     boolean mayBeUsedBy(List<String> command) throws IOException {
-        String head = head(command.stream().findFirst().flatMap(this::find));
+        String head = files.programHead(command);
         return namesOpenMpi(head) || usesMpi4py(head, command);
-    }
-
-    /** Returns whether a word of the command, its program or the script after that contains this text. */
-    boolean mentions(List<String> command, String text) throws IOException {
-        if (command.stream().anyMatch(word -> word.contains(text))) {
-            return true;
-        }
-        for (String word : command.subList(0, Math.min(2, command.size()))) {
-            Optional<Path> file = find(word);
-            if (file.isPresent() && head(file.get()).contains(text)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static boolean namesOpenMpi(String head) {
@@ -132,7 +113,7 @@ final class OpenMpiDetection {
         return (!isBinary(head) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
     }
 
-    /** Whether Python is given a script, a module or a command that uses mpi4py. */
+    /** Returns whether Python is given a script, a module or a command that uses mpi4py. */
     private boolean runsMpi4py(List<String> command) throws IOException {
         Optional<String> source = command.stream()
                 .dropWhile(word -> !word.matches("(.*/)?python[0-9.]*"))
@@ -144,7 +125,7 @@ final class OpenMpiDetection {
         }
         return source.get().matches("mpi4py(\\.\\w+)*")
                 || MPI4PY.matcher(source.get()).find()
-                || MPI4PY.matcher(head(directory.resolve(source.get()))).find();
+                || MPI4PY.matcher(files.scriptHead(source.get())).find();
     }
 
     private static boolean isOpenMpi(Path launcher) throws IOException {
@@ -155,32 +136,12 @@ final class OpenMpiDetection {
     /** Called by its path, mpirun puts its directory first on the PATH of the ranks. */
     private String name(Path launcher) {
         String name = String.valueOf(launcher.getFileName());
-        return path.stream()
+        return files.path().stream()
                         .map(entry -> entry.resolve(name))
                         .filter(Files::isExecutable)
                         .findFirst()
                         .equals(Optional.of(launcher))
                 ? name
                 : launcher.toString();
-    }
-
-    private Optional<Path> find(String program) {
-        return Stream.concat(program.contains("/") ? Stream.empty() : path.stream(), Stream.of(directory))
-                .map(entry -> entry.resolve(program))
-                .filter(Files::isRegularFile)
-                .findFirst();
-    }
-
-    private static String head(Optional<Path> file) throws IOException {
-        return file.isPresent() ? head(file.get()) : "";
-    }
-
-    private static String head(Path file) throws IOException {
-        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            return "";
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
-        }
     }
 }

@@ -68,7 +68,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
     private static int nodes(String option, String text, int candidates, JobAllocation job) {
         String[] ends = text.split("-(?=[0-9]+$)", 2);
         int least = Values.count(option, ends[0], 1);
-        return job.isStrict()
+        return job.mode().takesMostNodesOfRange()
                 ? Math.max(least, Math.min(candidates, Values.count(option, ends[ends.length - 1], least)))
                 : least;
     }
@@ -76,7 +76,8 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
     /** Those of the job on these nodes, unless the script has set another number. */
     private static int usualTasks(SlurmOptions options, JobAllocation job, List<JobAllocation.Host> hosts) {
         Optional<Integer> fillingCpus = options.count("cpus-per-task")
-                .filter(cpus -> job.isStrict() && job.variable("SLURM_NTASKS").isEmpty())
+                .filter(cpus -> job.mode().fillsCpusWithTasks()
+                        && job.variable("SLURM_NTASKS").isEmpty())
                 .map(cpus -> hosts.stream()
                         .mapToInt(host -> Math.max(1, host.cpus() / cpus))
                         .sum());

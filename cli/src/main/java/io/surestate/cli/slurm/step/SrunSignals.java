@@ -3,6 +3,7 @@ package io.surestate.cli.slurm.step;
 import io.surestate.api.Signals;
 import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.slurm.batch.SlurmMode;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -36,8 +37,9 @@ public final class SrunSignals {
     }
 
     /** By default, SIGINT keeps its effect of ending srun and so the step. */
-    public void trap(boolean strict) {
-        boolean interrupts = strict || options.has("disable-status") || options.has("quit-on-interrupt");
+    public void trap(SlurmMode mode) {
+        boolean interrupts =
+                mode.needsSecondInterrupt() || options.has("disable-status") || options.has("quit-on-interrupt");
         context.caller().trapSignals(interrupts ? List.of("USR1", "USR2", "INT") : List.of("USR1", "USR2"), name -> {
             if (name.equals("INT")) {
                 interrupt();

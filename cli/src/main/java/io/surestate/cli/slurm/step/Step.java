@@ -125,7 +125,9 @@ public final class Step {
         String mpi = options.get("mpi").orElse("").toLowerCase(Locale.ROOT);
         boolean servesMpi = single ? mpi.equals("pmi2") : !mpi.equals("none");
         List<String> openMpi = servesMpi && !single
-                ? new OpenMpiDetection(job.variable("PATH"), plans.get(0).directory()).fields(parts, mpi)
+                ? new OpenMpiDetection(CommandFiles.of(
+                                job.variable("PATH"), plans.get(0).directory()))
+                        .fields(parts, mpi)
                 : List.of();
         if (!options.has("pty")) {
             List<Integer> partOfNode = partOfNode(parts);
@@ -221,7 +223,7 @@ public final class Step {
                 signal -> journal.request("signal " + signal),
                 () -> cancel(journal));
         return ExitGuard.run(context, () -> cancel(journal), () -> {
-            signals.trap(job.isStrict());
+            signals.trap(job.mode());
             List<InputFeed> feeds = new ArrayList<>();
             ByteString running =
                     ByteString.copyFromUtf8(allLocal ? "" : "running-steps " + journal.runningSteps() + "\0");

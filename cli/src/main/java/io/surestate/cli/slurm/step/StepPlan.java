@@ -189,10 +189,10 @@ final class StepPlan {
                 "SLURM_STEP_NODELIST",
                 HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
         env.put("SLURM_NODEID", Integer.toString(node));
-        env.compute("SLURM_STEP_ID", (name, outer) -> isLoneOpenMpi() ? null : Integer.toString(id));
+        env.compute("SLURM_STEP_ID", (name, outer) -> hasStepId() ? Integer.toString(id) : null);
         env.put("SLURM_STEPID", Integer.toString(id));
         env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
-        if (job.isStrict()) {
+        if (job.mode().setsDefaultDistribution()) {
             env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");
         }
         env.putAll(Distribution.of(options).variables());
@@ -205,16 +205,16 @@ final class StepPlan {
     }
 
     /** Open MPI 4 concludes from {@code SLURM_STEP_ID} that it has a launcher, and then cannot run alone. */
-    private boolean isLoneOpenMpi() {
-        boolean withoutMpi = options.get("mpi").orElse("").equalsIgnoreCase("none");
-        if (!withoutMpi && tasks > 1) {
-            return false;
+    private boolean hasStepId() {
+        if (tasks > 1 && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
+            return true;
         }
-        OpenMpiDetection detection = new OpenMpiDetection(job.variable("PATH"), directory());
+        CommandFiles files = CommandFiles.of(job.variable("PATH"), directory());
         try {
-            // Open MPI behind a script is not recognized.
-            return detection.mayBeUsedBy(part.command())
-                    || (withoutMpi && !job.isStrict() && !detection.mentions(part.command(), "SLURM_STEP_ID"));
+            // Open MPI behind a wrapper is not recognized, so by default only a command that names the variable gets
+            // it.
+            return (job.mode().setsStepIdUnasked() || files.mention(part.command(), "SLURM_STEP_ID"))
+                    && !new OpenMpiDetection(files).mayBeUsedBy(part.command());
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

@@ -313,7 +313,14 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     void warnsOfVariablesThatExcludeEachOther() {
         environment.putAll(Map.of("SBATCH_MEM_PER_NODE", "1G", "SBATCH_MEM_PER_CPU", "1G"));
         translate("");
-        assertThat(warnings).containsExactly("--mem-per-cpu is ignored, because --mem excludes it");
+        assertThat(warnings).containsExactly("--mem is ignored, because --mem-per-cpu excludes it");
+    }
+
+    @Test
+    void aHostFileThatIsAbsentIsIgnored() {
+        environment.put("SLURM_HOSTFILE", "/absent/hosts");
+        translate("");
+        assertThat(warnings).singleElement().asString().contains("ignored: SLURM_HOSTFILE", "/absent/hosts");
     }
 
     @Test

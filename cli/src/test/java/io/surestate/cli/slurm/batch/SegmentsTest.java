@@ -36,8 +36,8 @@ class SegmentsTest {
         }
 
         @Override
-        public boolean isStrictSlurm() {
-            return strict;
+        public SlurmMode mode() {
+            return strict ? SlurmMode.STRICT : SlurmMode.DEFAULT;
         }
     };
 

@@ -15,7 +15,8 @@ use Step::Job qw(PIDS_FILE TERMINAL_FILE decode_variables expand_file_name scrip
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
 use Step::Protocol qw(ALLOCATION_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID SRUN_JOB_VARIABLE
-    STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM STRICT_VARIABLE WATCH_VARIABLE);
+    STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM WATCH_VARIABLE);
+use Step::SlurmMode ();
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
 my %option;
@@ -84,7 +85,7 @@ sub prepare_environment {
     delete @ENV{ split /,/, $option{unset} // '' };
     # The shell of srun's own job would drop them, so its step decodes them.
     decode_variables() if !$ENV{ +SRUN_JOB_VARIABLE };
-    delete $ENV{SLURM_RESTART_COUNT} if $ENV{ +STRICT_VARIABLE } && !$ENV{SLURM_RESTART_COUNT};
+    delete $ENV{SLURM_RESTART_COUNT} if Step::SlurmMode::unsets_first_restart_count() && !$ENV{SLURM_RESTART_COUNT};
     number_gpus();
     # These are resolved now, because the script may load modules that change PATH and JAVA_HOME.
     $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), $option{ssctl} // ()) // 'ssctl';

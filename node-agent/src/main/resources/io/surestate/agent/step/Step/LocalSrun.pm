@@ -5,14 +5,13 @@ use strict;
 use warnings;
 use Cwd qw(realpath);
 use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_RDWR SEEK_SET);
+use Step::CommandFiles ();
 use Step::Files qw(append_file encode_fields slurp touch write_file);
 use Step::Job qw(PIDS_FILE expand_file_name log_step scripts_directory state_directory step_directory step_id stop_grace_seconds);
 use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of pause);
 use Step::Protocol qw(ALLOCATION_FILE CONTROL_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE RUNNING_FILE SLOTS_FILE SLOT_POLL_MILLIS
-    SLOT_SILENT_POLLS SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS STRICT_VARIABLE);
-
-# As much as io.surestate.cli.slurm.step.OpenMpiDetection reads.
-sub MPI_HEAD_BYTES { return 4 << 20 }
+    SLOT_SILENT_POLLS SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS);
+use Step::SlurmMode ();
 
 # These are the options that such a step may have, with the values that need no further work. One with undef takes no value.
 my %VALUES = (
@@ -61,7 +60,7 @@ sub place_task {
     # ssctl decides what follows from a number of tasks that the script has set, or in strict mode from --cpus-per-task alone.
     my @counts = map { $ENV{$_} // () } qw(SLURM_NTASKS SLURM_NTASKS_PER_NODE);
     my $is_counted = $options->{ntasks} || $options->{'ntasks-per-node'};
-    return if !$is_counted && (grep({ $_ ne '1' } @counts) || $ENV{ +STRICT_VARIABLE } && $options->{'cpus-per-task'});
+    return if !$is_counted && (grep({ $_ ne '1' } @counts) || Step::SlurmMode::fills_cpus_with_tasks() && $options->{'cpus-per-task'});
     my ($inherited) = grep { /\A[0-9]{1,6}\z/ } map { $ENV{$_} // '' } qw(SRUN_CPUS_PER_TASK SLURM_CPUS_PER_TASK);
     $inherited = 0 + ($inherited // 0) || 1;
     my $wanted = $options->{'cpus-per-task'} // ($inherited < $cpus ? $inherited : $cpus);
@@ -121,16 +120,16 @@ sub end_step {
 }
 
 sub variable_fields {
-    my ($options, $number) = @_;
+    my ($options, $number, $has_step_id) = @_;
     my %variables = %ENV;
-    delete @variables{ split / /, OUTER_STEP_VARIABLES };
+    delete @variables{ 'SLURM_STEP_ID', split / /, OUTER_STEP_VARIABLES };
     my %slurm = (
         (map { $_ => 1 } qw(STEP_NUM_TASKS STEP_NUM_NODES STEP_TASKS_PER_NODE)),
         (map { $_ => 1 } $options->{'preserve-env'} ? () : qw(NTASKS NPROCS NNODES TASKS_PER_NODE)),
         (map { uc(tr/-/_/r) => $options->{$_} } grep { $options->{$_} } qw(cpus-per-task ntasks-per-node)),
         (map { $_ => $ENV{SLURMD_NODENAME} } qw(STEP_NODELIST LAUNCH_NODE_IPADDR SRUN_COMM_HOST)),
-        (map { $_ => $number } qw(STEP_ID STEPID)),
-        ($ENV{ +STRICT_VARIABLE } ? (DISTRIBUTION => 'cyclic') : ()),
+        (map { $_ => $number } 'STEPID', $has_step_id ? 'STEP_ID' : ()),
+        (Step::SlurmMode::sets_default_distribution() ? (DISTRIBUTION => 'cyclic') : ()),
         (map { $_ => 0 } qw(NODEID GTIDS PROCID LOCALID)),
     );
     $variables{"SLURM_$_"} = $slurm{$_} for keys %slurm;
@@ -156,7 +155,7 @@ sub output_fields {
 # In strict Slurm mode, only a second SIGINT within a second ends the step.
 sub is_first_interrupt {
     my ($now) = split ' ', slurp('/proc/uptime') // time;
-    my $is_first = $ENV{ +STRICT_VARIABLE } && $now - $interrupted_at > 1;
+    my $is_first = Step::SlurmMode::needs_second_interrupt() && $now - $interrupted_at > 1;
     $interrupted_at = $now;
     return $is_first;
 }
@@ -196,22 +195,13 @@ sub launcher_variables {
     return $launcher ? (SURESTATE_HOME => realpath($launcher) =~ s{(?:/[^/]*){2}\z}{}r) : ();
 }
 
-# Returns whether the program or its Python script mentions MPI. ssctl then decides whether the task may find SLURM_STEP_ID.
-sub may_use_mpi {
-    my ($program, @arguments) = @_;
-    return 1 if grep { /mpi4py/ } @arguments;
-    my ($file) = grep { -f } ($program =~ m{/} ? () : map { "$_/$program" } split /:/, $ENV{PATH} // ''), $program;
-    my @after_python = ($program, @arguments);
-    shift @after_python while @after_python && $after_python[0] !~ m{(?:\A|/)python[0-9.]*\z};
-    shift @after_python;
-    my ($script) = grep { !/\A-/ } @after_python;
-    for my $path (grep { defined && !/\n/ && -f } $file, $script) {
-        open my $in, '<:raw', $path or next;
-        sysread $in, my $head, MPI_HEAD_BYTES();
-        close $in;
-        return 1 if index($head, "\0libmpi") >= 0 || index($head, 'mpi4py') >= 0;
-    }
-    return 0;
+# Returns whether the task finds SLURM_STEP_ID, on which Open MPI 4 aborts without a launcher. Returns nothing if the command
+# may use MPI, because ssctl then decides.
+sub has_step_id {
+    my (@command) = @_;
+    my @texts = Step::CommandFiles::texts(@command);
+    return 0 if !Step::SlurmMode::sets_step_id_unasked() && !grep { /SLURM_STEP_ID/ } @texts;
+    return grep({ /\0libmpi|mpi4py/ } @texts) ? () : 1;
 }
 
 # Returns whether anything besides the command line calls for ssctl.
@@ -241,7 +231,7 @@ sub run_if_simple {
     my ($options, @command) = parse_options(@arguments) or return;
     my $state = state_directory();
     my ($nodes, $cpus, $wanted) = place_task($options, $state) or return;
-    return if may_use_mpi(@command);
+    my ($has_step_id) = has_step_id(@command) or return;
     sysopen my $slots, "$state/" . SLOTS_FILE, O_RDWR | O_CREAT or return;
     my $overlaps = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1';
     my $placed = $overlaps || take_cpus($slots, $cpus, $wanted);
@@ -251,7 +241,8 @@ sub run_if_simple {
     await_cpus($slots, $cpus, $wanted) if !$placed;
     my ($number, $id) = claim_step($slots);
     log_step(start => $number, 1, $wanted, 1, 0, $ENV{SURESTATE_NODE}, ($options->{'job-name'} // $command[0] =~ s{.*/}{}sr) =~ tr/\n/?/r);
-    my @fields = ((map { "word $_" } @command), $options->{unbuffered} ? 'unbuffered 1' : (), variable_fields($options, $number), 'rank 0', output_fields($options, $number));
+    my @fields = ((map { "word $_" } @command), $options->{unbuffered} ? 'unbuffered 1' : (), variable_fields($options, $number, $has_step_id),
+        'rank 0', output_fields($options, $number));
     my $plan = step_directory($id) . '/' . PLAN_FILE;
     write_file($plan, encode_fields(@fields)) or refuse("$plan: $!");
     local %ENV = (%ENV, launcher_variables($ssctl));

@@ -8,6 +8,7 @@ use Step::Files qw(append_file touch);
 use Step::Job qw(fail state_directory);
 use Step::Process qw(READ_BYTES pause);
 use Step::Protocol qw(COPY_BYTES_MAX OLDER_COPY_SUFFIX PRINTED_FILE STEP_OUTPUT_SUFFIX WATCH_VARIABLE);
+use Step::SlurmMode ();
 
 use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, UNFINISHED_BYTES_MAX => 1024, EINTR => 4, EAGAIN => 11 };
 # So many reads empty a pseudo terminal.
@@ -16,8 +17,10 @@ use constant TERMINAL_READS => 32;
 # A PMI server, if there is one, is served in the same wait and sees the ranks' errors.
 sub new {
     my ($class, $pmi, $unbuffered) = @_;
-    require Step::Pty if $unbuffered;
-    return bless { pmi => $pmi, unbuffered => $unbuffered, streams => IO::Select->new, printed_at => 0, exit_poll_seconds => 0 }, $class;
+    my $on_terminal = $unbuffered && Step::SlurmMode::unbuffers_through_terminal();
+    require Step::Pty if $on_terminal;
+    return bless { pmi => $pmi, unbuffered => $unbuffered, on_terminal => $on_terminal, streams => IO::Select->new, printed_at => 0,
+        exit_poll_seconds => 0 }, $class;
 }
 
 # Returns the pipe to which the rank writes its "output" or its "error".
@@ -31,7 +34,7 @@ sub open_stream {
         open $to, '>>', $path or fail("$path: $!");
     }
     binmode $to;
-    my ($from, $end) = $self->{unbuffered} && $kind eq 'output' ? Step::Pty::open_pair() : ();
+    my ($from, $end) = $self->{on_terminal} && $kind eq 'output' ? Step::Pty::open_pair() : ();
     if (!$from) {
         pipe $from, $end or fail("pipe: $!");
     }
@@ -138,7 +141,7 @@ sub copy {
 sub finish {
     my ($self) = @_;
     $self->copy(0);
-    for (1 .. ($self->{unbuffered} ? TERMINAL_READS : 0)) {
+    for (1 .. ($self->{on_terminal} ? TERMINAL_READS : 0)) {
         $self->copy(0) if $self->{streams}->can_read(0);
     }
     $self->emit($_->[1], 1) for $self->{streams}->handles;

@@ -59,20 +59,30 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
             request.getResourcesList().forEach(ResourceAccess::requireApply);
             List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(
                     request.getResourcesList(), request.getHeader().getTenant()));
-            return change(
-                    ConfigurationGrpc.getApplyResourcesMethod(),
-                    request,
-                    request.getHeader(),
-                    Envelope.newBuilder()
-                            .setPutResources(
-                                    PutResources.newBuilder().addAllResources(ResourceAccess.withLogin(admitted))),
-                    admitted.stream()
-                            .map(resource -> ResourceRef.newBuilder()
-                                    .setKind(ConfigResources.kind(resource))
-                                    .setName(ConfigResources.name(resource))
-                                    .build())
-                            .toList());
+            if (admitted.stream().noneMatch(ConfigResource::hasService)) {
+                return put(request, admitted);
+            }
+            return reads.linearizable()
+                    .thenCompose(Callers.bound(view -> put(
+                            request,
+                            ResourceAdmission.withStoredDefaults(view, request.getResourcesList(), admitted))));
         });
+    }
+
+    private CompletableFuture<ChangeResourcesResponse> put(
+            ApplyResourcesRequest request, List<ConfigResource> admitted) {
+        return change(
+                ConfigurationGrpc.getApplyResourcesMethod(),
+                request,
+                request.getHeader(),
+                Envelope.newBuilder()
+                        .setPutResources(PutResources.newBuilder().addAllResources(ResourceAccess.withLogin(admitted))),
+                admitted.stream()
+                        .map(resource -> ResourceRef.newBuilder()
+                                .setKind(ConfigResources.kind(resource))
+                                .setName(ConfigResources.name(resource))
+                                .build())
+                        .toList());
     }
 
     @Override
@@ -167,7 +177,8 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 admission.refusal(view, admitted).ifPresent(refused -> {
                     throw refused;
                 });
-                return ResourceDiffs.of(view, admitted);
+                return ResourceDiffs.of(
+                        view, ResourceAdmission.withStoredDefaults(view, request.getResourcesList(), admitted));
             }));
         });
     }

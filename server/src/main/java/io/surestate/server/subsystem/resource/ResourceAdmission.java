@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.resource;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.ConfigResources;
@@ -14,6 +15,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.resource.InvalidResourceException;
 import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +77,21 @@ final class ResourceAdmission {
         Problems.require(problems.apply(admitted.build())
                 .map(problem -> ConfigResources.path(admitted.build()) + ": " + problem));
         return admitted.build();
+    }
+
+    /** Gives the admitted objects those defaults of an earlier release that they are stored with. */
+    static List<ConfigResource> withStoredDefaults(
+            StateView view, List<ConfigResource> given, List<ConfigResource> admitted) {
+        return Streams.zip(
+                        given.stream(),
+                        admitted.stream(),
+                        (file, resource) -> resource.hasService()
+                                ? resource.toBuilder()
+                                        .setService(ResourceKinds.SERVICE.withStoredDefaults(
+                                                view.state(), file.getService(), resource.getService()))
+                                        .build()
+                                : resource)
+                .toList();
     }
 
     static List<ResourceRef> references(List<ResourceRef> references) {
