@@ -2,7 +2,6 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.Names;
-import io.surestate.api.WaitReasons;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -11,8 +10,6 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
-import io.surestate.api.v1.WaitCode;
-import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
@@ -23,7 +20,6 @@ import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.tenant.DecayedUsage;
-import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -33,14 +29,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
  * The built-in scheduler of a cluster: completes gangs that restart in place, runs a {@link JobQueue} over its nodes, then preempts, then grows running gangs.
  * The caller shows it each new state and each changed job, commits the plans and reports their results. Times are
- * cluster time. Not thread-safe, except {@link #reason}, {@link #waitReason} and {@link #predict}.
+ * cluster time. Not thread-safe, except {@link #waits} and {@link #predict}.
  */
 public final class ClusterQueue {
     /**
@@ -68,19 +63,14 @@ public final class ClusterQueue {
 
     private final Timers delayed = new Timers();
     private final PlanBackoff backoff = new PlanBackoff();
-    private final SchedulingPass.Parts parts;
+    private final PassParts parts;
     private final Preemptor preemptor;
     private final Successors successors;
     private final Growth growth;
     private final Replacements replacements;
     private final Preallocator preallocator;
-    private final Map<String, String> conflicts = new ConcurrentHashMap<>();
+    private final WaitExplainer waits;
     private volatile Optional<BackfillReservation> head = Optional.empty();
-    /**
-     * Records why the head did not fit. Its request class cannot, because that also records the failures of jobs behind
-     * it.
-     */
-    private volatile Optional<RequestClass.Failure> headFailure = Optional.empty();
 
     private long now;
     private boolean changed;
@@ -109,7 +99,7 @@ public final class ClusterQueue {
         this.tracker = new UsageTracker(past);
         this.pending = new PendingJobs(history, tracker);
         BackfillPlanner planner = new BackfillPlanner(tracker);
-        this.parts = new SchedulingPass.Parts(
+        this.parts = new PassParts(
                 tracker,
                 pending,
                 scheduler,
@@ -123,6 +113,7 @@ public final class ClusterQueue {
         this.growth = new Growth(tracker, scheduler, backoff);
         this.replacements = new Replacements(tracker, scheduler, backoff);
         this.preallocator = new Preallocator(tracker, pending);
+        this.waits = new WaitExplainer(pending, preemptor.blocked(), this::head);
     }
 
     /**
@@ -214,7 +205,7 @@ public final class ClusterQueue {
 
     private void finished(Job job) {
         backoff.forget(job.getUid());
-        conflicts.remove(job.getUid());
+        waits.clearConflict(job.getUid());
         if (learns) {
             JobFacts.runTime(job)
                     .ifPresent(ran -> pending.queue().ended(JobFacts.queued(0, job, Quantities.ZERO), ran));
@@ -310,9 +301,10 @@ public final class ClusterQueue {
     private List<GangPlacement> start(ReservationCalendar calendar, NodeSignals signals) {
         SchedulingPass pass = new SchedulingPass(parts, calendar, signals);
         List<PlannedGang> started = pass.run();
-        if (!pass.isFull() || pass.head().isPresent()) {
-            headFailure = pass.headFailure();
-            head = pass.head();
+        PassReservations reserved = pass.reservations();
+        if (!pass.isFull() || reserved.head().isPresent()) {
+            waits.setHeadFailure(reserved.headFailure());
+            head = reserved.head();
         }
         if (!started.isEmpty()) {
             parts.heads().adopt(head);
@@ -320,7 +312,7 @@ public final class ClusterQueue {
         changed = parts.budget().exceeded();
         passedAtRelease = tracker.releaseCount();
         wakeAt = parts.heads().wakeAt();
-        if (learns && pass.hasReserved() && size() > 1) {
+        if (learns && !reserved.isEmpty() && size() > 1) {
             wakeAt = Math.min(wakeAt, timestamp() + REORDER_MILLIS);
         }
         return dequeue(started);
@@ -356,10 +348,10 @@ public final class ClusterQueue {
             Optional<Job> job = tracker.state().job(uid).map(JobEntry::job);
             if (refused.containsKey(uid) && job.isPresent()) {
                 backoff.refused(uid, now);
-                conflicts.put(uid, refused.get(uid));
+                waits.setConflict(uid, refused.get(uid));
             } else {
                 backoff.forget(uid);
-                conflicts.remove(uid);
+                waits.clearConflict(uid);
             }
             if (refused.containsKey(uid) || job.filter(JobGates::isSchedulable).isPresent()) {
                 tracker.released();
@@ -387,20 +379,6 @@ public final class ClusterQueue {
         return gangs.stream().anyMatch(gang -> gang.getJobUid().equals(job.getUid()));
     }
 
-    /** Returns the maximum quota or class limit that a queued job exceeded when its request was last tried. */
-    public Optional<TenantUsage.Violation> violation(String uid) {
-        return pending.named(uid)
-                .flatMap(entry -> entry.limited()
-                        .violation()
-                        .or(() -> Optional.ofNullable(entry.requests().lastFailure)
-                                .flatMap(RequestClass.Failure::violation)));
-    }
-
-    /** Returns the nodes that a queued job waits to avoid, as of when its request was last tried. */
-    public Set<String> excluded(String uid) {
-        return pending.named(uid).map(entry -> entry.requests().excluded).orElse(Set.of());
-    }
-
     /** Returns the reserved nodes and resources that a running job must not use when it moves. */
     public Reserved reservedAgainst(Job job) {
         Reserved backfill = head.map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
@@ -421,49 +399,9 @@ public final class ClusterQueue {
         return head;
     }
 
-    /**
-     * Returns why a job did not fit when its request was last tried, or empty if it is not queued or was not tried yet.
-     */
-    public Optional<String> reason(String uid) {
-        return pending.named(uid)
-                .flatMap(entry -> failure(entry)
-                        .map(failure -> failure.reason()
-                                + head.filter(other -> failure.behindHead()
-                                                && failure.violation().isEmpty())
-                                        .map(other -> "; "
-                                                + other.filterFor(entry.job()).reason() + ": " + other.describe())
-                                        .orElse("")
-                                + preemptor
-                                        .blocked()
-                                        .reason(entry.job())
-                                        .map(why -> "; " + why)
-                                        .orElse("")))
-                .or(() -> Optional.ofNullable(conflicts.get(uid)));
-    }
-
-    /** Returns the code of the {@link #reason} of a job that is pending and not gated. */
-    public WaitReason waitReason(Job job) {
-        if (preemptor.blocked().reason(job).isPresent()) {
-            return WaitReasons.of(WaitCode.WAIT_CODE_MIN_READY);
-        }
-        Optional<PendingJobs.Entry> queued = pending.named(job.getUid());
-        boolean backsOff = queued.isEmpty() && job.getStatus().getNotBeforeMillis() != 0;
-        return queued.flatMap(this::failure)
-                .map(RequestClass.Failure::code)
-                .orElseGet(
-                        () -> WaitReasons.of(backsOff ? WaitCode.WAIT_CODE_RETRY_BACKOFF : WaitCode.WAIT_CODE_QUEUED));
-    }
-
-    private Optional<RequestClass.Failure> failure(PendingJobs.Entry entry) {
-        Optional<TenantUsage.Violation> limit = entry.limited().violation();
-        if (limit.isPresent()) {
-            return limit.map(
-                    exceeded -> new RequestClass.Failure(exceeded.describe(), exceeded.waitReason(), limit, false));
-        }
-        return head.filter(own -> own.job().getUid().equals(entry.job().getUid()))
-                        .isPresent()
-                ? headFailure
-                : Optional.ofNullable(entry.requests().lastFailure);
+    /** Returns the explainer of why this queue's jobs wait. Any thread may call this. */
+    public WaitExplainer waits() {
+        return waits;
     }
 
     /** Returns a job's expected run time in milliseconds, if it is known. */
@@ -481,7 +419,7 @@ public final class ClusterQueue {
 
     /** Lists the first {@code limit} of the selected jobs. */
     public QueueSnapshot snapshot(Predicate<Job> selected, int limit) {
-        return new SnapshotBuilder(tracker, pending, this::reason, timestamp())
+        return new SnapshotBuilder(tracker, pending, waits::reason, timestamp())
                 .build(now, history, head, selected, limit);
     }
 

@@ -199,7 +199,7 @@ public final class Explainer {
                         JobFacts.limit(job),
                         JobFacts.needs(job.getSpec()));
         List<NodeFilter> filters = new ArrayList<>(NodeFilters.ofJob(
-                closed, trials.queue().excluded(job.getUid()), head.map(other -> other.filterFor(job))));
+                closed, trials.queue().waits().excluded(job.getUid()), head.map(other -> other.filterFor(job))));
         new ImexShortage(snapshot.state()).filterFor(snapshot.state(), job).ifPresent(filters::add);
         explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));
         snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));
@@ -210,8 +210,8 @@ public final class Explainer {
                     .setStartBasis(StartBasis.START_BASIS_NOW);
             return;
         }
-        explanation.setReason(trials.queue().reason(job.getUid()).orElse("jobs ahead of it"));
-        Optional<TenantUsage.Violation> violation = trials.queue().violation(job.getUid());
+        explanation.setReason(trials.queue().waits().reason(job.getUid()).orElse("jobs ahead of it"));
+        Optional<TenantUsage.Violation> violation = trials.queue().waits().violation(job.getUid());
         violation.ifPresent(exceeded -> explanation.addConstraints(ConstraintEffect.newBuilder()
                 .setConstraint(exceeded.limit().isPresent() ? "classLimit" : "quota")
                 .setDetail("at most " + Quotas.format(exceeded.resource(), exceeded.max()) + " "

@@ -48,7 +48,7 @@ public final class StartTrials {
         if (probeStart(job)) {
             return Optional.empty();
         }
-        Optional<TenantUsage.Violation> violation = queue.violation(job.getUid());
+        Optional<TenantUsage.Violation> violation = queue.waits().violation(job.getUid());
         Optional<Suggestion> best = Optional.empty();
         double bestSize = Double.MAX_VALUE;
         for (Relaxation relaxation : Relaxation.of(

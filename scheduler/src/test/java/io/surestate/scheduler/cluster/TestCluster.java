@@ -45,16 +45,16 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** A queue on a virtual cluster whose jobs run for given times. */
+/** Runs a queue on a virtual cluster whose jobs run for given times. */
 public final class TestCluster {
     public static final long MINUTE = 60_000;
     public static final long HOUR = 60 * MINUTE;
-    /** 2027-01-15T08:00:00Z. */
+    /** The clock starts at 2027-01-15T08:00:00Z. */
     public static final long START = 1_800_000_000_000L;
 
     public final VirtualCluster cluster;
     public final ClusterQueue queue;
-    /** Pairs of the preempting job, empty for a reservation, and its victim. */
+    /** Holds pairs of the preempting job, empty for a reservation, and its victim. */
     public final List<List<String>> preemptions = new ArrayList<>();
 
     /** Sees each plan before it is committed. */
@@ -74,7 +74,7 @@ public final class TestCluster {
         this(cluster, new ClusterQueue(new SplittableRandom(1)));
     }
 
-    /** With a queue that knows the past. */
+    /** Goes on likewise, with a queue that knows the past. */
     public TestCluster(VirtualCluster cluster, ClusterQueue queue) {
         this.cluster = cluster;
         this.queue = queue;
@@ -165,7 +165,7 @@ public final class TestCluster {
                 .setReportTasks(ReportTasks.newBuilder().setNode(node).setReport(report)));
     }
 
-    /** The nodes of a job's placed tasks. */
+    /** Returns the nodes of a job's placed tasks. */
     public List<String> nodesOf(String name) {
         return state().job(live(name).getUid()).orElseThrow().tasks().stream()
                 .map(Task::getNode)
@@ -179,7 +179,7 @@ public final class TestCluster {
                         .setSettings(QueueSettings.newBuilder().setStarvationLimitMillis(millis))));
     }
 
-    /** A job of one group; a limit of 0 means none. */
+    /** Returns a job of one group; a limit of 0 means none. */
     public static Job.Builder job(String tenant, String name, int tasks, int gpus, long limit) {
         Job.Builder job = Job.newBuilder().setName(name).setTenant(tenant).setPrincipal(Roles.ANONYMOUS);
         Resources.Builder resources = job.getSpecBuilder()
@@ -259,7 +259,7 @@ public final class TestCluster {
         return running().stream().map(Job::getName).toList();
     }
 
-    /** When a job was last placed, from {@link #START} on; -1 = never. */
+    /** Returns when a job was last placed, counted from {@link #START}, or -1 if it never was. */
     public long startOf(String name) {
         return starts.getOrDefault(name, -1L);
     }
@@ -273,16 +273,16 @@ public final class TestCluster {
     }
 
     public String reason(String name) {
-        return queue.reason(live(name).getUid()).orElseThrow();
+        return queue.waits().reason(live(name).getUid()).orElseThrow();
     }
 
-    /** The code without its prefix, and its subject. */
+    /** Returns the code without its prefix, and its subject. */
     public String waitReason(String name) {
-        WaitReason reason = queue.waitReason(live(name));
+        WaitReason reason = queue.waits().waitReason(live(name));
         return (reason.getCode().name().replace("WAIT_CODE_", "") + " " + reason.getSubject()).strip();
     }
 
-    /** Devices of a tenant and its descendants, counted from the ledger. */
+    /** Returns the devices of a tenant and its descendants, counted from the ledger. */
     public long gpus(String tenant) {
         TenantTree tree = new TenantTree(state().policy().tenants());
         return state().nodes().stream()

@@ -22,7 +22,9 @@ final class SchedulingPasses {
         cluster.state().jobs().forEach(entry -> queue.update(entry.job()));
         scheduler.settle(plan -> {});
         Map<String, String> reasons = new LinkedHashMap<>();
-        cluster.state().pending().forEach(job -> queue.reason(job.uid()).ifPresent(why -> reasons.put(job.uid(), why)));
+        cluster.state()
+                .pending()
+                .forEach(job -> queue.waits().reason(job.uid()).ifPresent(why -> reasons.put(job.uid(), why)));
         return reasons;
     }
 }

@@ -43,10 +43,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the built-in scheduler on the leader: one plan at a time, committed as one command, then the next from the state
- * that it made. Leader loop only, except where a method says otherwise.
+ * that it made. Only the leader loop calls it, except where a method says otherwise.
  */
 public final class SchedulingLoop implements Controller {
-    /** The scheduler name that this loop serves. */
+    /** This loop serves the jobs that name this scheduler. */
     public static final String SCHEDULER = Names.SCHEDULER_DEFAULT;
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingLoop.class);
@@ -54,7 +54,7 @@ public final class SchedulingLoop implements Controller {
     private static final int LOADED_PER_POLL = 5_000;
     /** After a pass that placed nothing the loop rests this many times as long, so that it leaves most time to requests. */
     private static final int REST_FACTOR = 4;
-    /** But no longer than this or the pass, since new jobs wait meanwhile. */
+    /** The rest is no longer than this or the pass, since new jobs wait meanwhile. */
     private static final long REST_NANOS_MAX = 200_000_000;
     /** A pass this short needs no rest. */
     private static final long SHORT_PASS_NANOS = 10_000_000;
@@ -70,7 +70,7 @@ public final class SchedulingLoop implements Controller {
     private final TelemetryCache telemetry;
     private volatile Optional<ClusterQueue> queue = Optional.empty();
     private volatile Map<String, NodeWait> nodeWaits = Map.of();
-    /** The last uid that was loaded; empty = all are. */
+    /** Holds the last uid that was loaded, and is empty once all are. */
     private Optional<String> loadedTo = Optional.empty();
 
     private boolean planInFlight;
@@ -85,7 +85,7 @@ public final class SchedulingLoop implements Controller {
         this.telemetry = telemetry;
     }
 
-    /** Why a job is pending or does not grow, as of the last pass; empty if it was not examined yet. Any thread. */
+    /** Returns why a job is pending or does not grow, as of the last pass, or empty if it was not examined yet. Any thread may call this. */
     public Optional<String> reason(StateView view, Job job) {
         if (JobState.wasStoppedForRestartInPlace(job)) {
             return RestartReason.of(job);
@@ -97,13 +97,13 @@ public final class SchedulingLoop implements Controller {
         if (!JobFacts.isOwn(job)) {
             return Optional.of("a plan of scheduler " + job.getSpec().getScheduler());
         }
-        Optional<String> queued = queue.flatMap(present -> present.reason(job.getUid()));
+        Optional<String> queued = queue.flatMap(present -> present.waits().reason(job.getUid()));
         return nodeWait(job.getUid())
                 .map(wait -> wait.beside(queued.orElse("")))
                 .or(() -> queued);
     }
 
-    /** The code of {@link #reason}, for a job that is pending and not gated; empty unless this server leads. Any thread. */
+    /** Returns the code of {@link #reason} for a job that is pending and not gated. It is empty unless this server leads. Any thread may call this. */
     public Optional<WaitReason> waitReason(Job job) {
         if (!JobFacts.isOwn(job)) {
             return Optional.of(
@@ -112,10 +112,10 @@ public final class SchedulingLoop implements Controller {
         return queue.map(present -> nodeWait(job.getUid())
                 .map(NodeWait::code)
                 .filter(code -> code.getCode() != WaitCode.WAIT_CODE_UNSPECIFIED)
-                .orElseGet(() -> present.waitReason(job)));
+                .orElseGet(() -> present.waits().waitReason(job)));
     }
 
-    /** What a job waits for from node pools. Any thread. */
+    /** Returns what a job waits for from node pools. Any thread may call this. */
     public Optional<NodeWait> nodeWait(String uid) {
         return Optional.ofNullable(nodeWaits.get(uid));
     }
@@ -125,27 +125,27 @@ public final class SchedulingLoop implements Controller {
         nodeWaits = waits;
     }
 
-    /** By service: how many of its ready replicas a preemption waits for. Any thread. */
+    /** Returns, for each service, how many of its ready replicas a preemption waits for. Any thread may call this. */
     public Map<String, Integer> blockedPreemptions() {
         return queue.map(ClusterQueue::blockedPreemptions).orElse(Map.of());
     }
 
-    /** A job's expected run time in milliseconds. Any thread. */
+    /** Returns a job's expected run time in milliseconds. Any thread may call this. */
     public OptionalLong predict(Job job) {
         return queue.map(present -> present.predict(job)).orElse(OptionalLong.empty());
     }
 
-    /** The detector of this term; empty unless this server leads. Any thread. */
+    /** Returns the detector of this term, which is empty unless this server leads. Any thread may call this. */
     public Optional<RecurringJobs> recurringJobs() {
         return queue.map(ClusterQueue::recurringJobs);
     }
 
-    /** The recurring jobs that are expected, with the nodes kept for them. Any thread. */
+    /** Returns the recurring jobs that are expected, with the nodes kept for them. Any thread may call this. */
     public List<PreallocatedNodes> preallocated() {
         return queue.map(ClusterQueue::preallocated).orElse(List.of());
     }
 
-    /** Reads the queue on the leader loop. Any thread. Fails with {@link Refused} unless this server leads. */
+    /** Reads the queue on the leader loop. Any thread may call this. Fails with {@link Refused} unless this server leads. */
     public CompletableFuture<QueueSnapshot> snapshot(Function<ClusterQueue, QueueSnapshot> read) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -159,7 +159,7 @@ public final class SchedulingLoop implements Controller {
                 at.loop());
     }
 
-    /** What a running job that moves must leave to others. */
+    /** Returns what a running job that moves must leave to others. */
     PlacementView.Reserved reservedAgainst(Job job) {
         return queue.map(present -> present.reservedAgainst(job)).orElse(PlacementView.Reserved.NOTHING);
     }

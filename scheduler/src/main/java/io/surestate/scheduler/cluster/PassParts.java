@@ -1,0 +1,18 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.scheduler.DefaultScheduler;
+
+/**
+ * These collaborators of a {@link SchedulingPass} outlive it.
+ *
+ * @param explains whether failures get a reason and a code
+ */
+record PassParts(
+        UsageTracker tracker,
+        PendingJobs pending,
+        DefaultScheduler scheduler,
+        BackfillPlanner planner,
+        HeadReservations heads,
+        SearchBudget budget,
+        WaitClassifier waits,
+        boolean explains) {}

@@ -1,0 +1,114 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reserves nodes and quota for the jobs that are blocked in one {@link SchedulingPass}. Single use. */
+final class PassReservations {
+    private final HeadReservations heads;
+    private final UsageTracker tracker;
+    private final TenantUsage quota;
+    private final long now;
+    private final Set<String> tenantsWithReservedQuota = new LinkedHashSet<>();
+
+    private Optional<BackfillReservation> head = Optional.empty();
+    private Optional<RequestClass.Failure> headFailure = Optional.empty();
+    private long headKey;
+    private long quotaKey;
+
+    /** Creates reservations that add the quota they reserve to {@code quota}, the usage as the pass sees it. */
+    PassReservations(PassParts parts, TenantUsage quota, long now) {
+        this.heads = parts.heads();
+        this.tracker = parts.tracker();
+        this.quota = quota;
+        this.now = now;
+    }
+
+    Optional<BackfillReservation> head() {
+        return head;
+    }
+
+    Optional<RequestClass.Failure> headFailure() {
+        return headFailure;
+    }
+
+    /** Returns a number other than 0 that identifies what is reserved for the head, if there is a head. */
+    long headKey() {
+        return headKey;
+    }
+
+    /** Returns a number that identifies the jobs for which quota is reserved, or 0 if there are none. */
+    long quotaKey() {
+        return quotaKey;
+    }
+
+    /** Returns whether neither nodes nor quota are reserved. If any are, the order of the queue decides who starts. */
+    boolean isEmpty() {
+        return head.isEmpty() && tenantsWithReservedQuota.isEmpty();
+    }
+
+    /** Reserves what a job lacked when its search failed, and returns whether that makes it the head. */
+    boolean reserve(
+            PendingJobs.Entry entry, RequestClass.Failure failure, List<PlannedGang> planned, boolean tentative) {
+        if (failure.violation().isPresent()) {
+            overQuota(entry, failure.violation().get());
+            return false;
+        }
+        if (failure.code().getCode() == WaitCode.WAIT_CODE_IMEX_CHANNEL) {
+            // Reserving nodes would not give the job a channel.
+            return false;
+        }
+        head = heads.reserve(entry, planned, now, tentative);
+        if (head.isEmpty()) {
+            return false;
+        }
+        headFailure = Optional.of(failure);
+        headKey = head.get().reserved().hashCode() | 1L << Integer.SIZE;
+        if (tracker.tree().ancestry(entry.job().getTenant()).stream()
+                .anyMatch(member -> !member.max().isEmpty())) {
+            reserveQuota(entry, entry.requests().request(tracker));
+        }
+        return true;
+    }
+
+    /**
+     * Reserves quota for a job that exceeds its own. Such a job blocks no nodes, but smaller jobs of its tenant must
+     * not starve it.
+     */
+    private void overQuota(PendingJobs.Entry entry, TenantUsage.Violation violation) {
+        if (tenantsWithReservedQuota.contains(violation.tenant())) {
+            return;
+        }
+        Quantities known = entry.requests().request(tracker);
+        Quantities request = known.plus(
+                Quantities.of(violation.resource(), violation.requested() - known.clamped(violation.resource())));
+        if (heads.tryReserveQuota(entry, request, now)) {
+            tenantsWithReservedQuota.add(violation.tenant());
+            reserveQuota(entry, request);
+        }
+    }
+
+    private void reserveQuota(PendingJobs.Entry entry, Quantities request) {
+        quota.add(entry.job().getTenant(), request);
+        quotaKey = 31 * quotaKey + entry.id() + 1;
+    }
+
+    /**
+     * Returns whether the gang backfills reserved nodes and also takes others. The head could then reserve those
+     * instead of free ones, so the pass ends and the next one reserves again.
+     */
+    boolean isPartlyLent(QueuedJob job, GangPlacement placement) {
+        return placement.getPlacementsCount() > 1
+                && head.filter(reservation -> reservation.lendsTo(job.requested(), job.predicted(), now))
+                        .filter(reservation -> !placement.getPlacementsList().stream()
+                                .allMatch(task -> reservation.reserved().nodes().contains(task.getNode())))
+                        .isPresent();
+    }
+}

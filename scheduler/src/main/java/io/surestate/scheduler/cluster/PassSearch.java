@@ -1,0 +1,188 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.WaitReasons;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Searches the nodes for the jobs of one {@link SchedulingPass}, and records each failure in the job's request class. Single use. */
+final class PassSearch {
+    private final PassParts parts;
+    private final UsageTracker tracker;
+    private final NodeSignals signals;
+    private final TenantUsage quota;
+    private final PassReservations reservations;
+    private final PassRestrictions restrictions;
+    private final ImageLocality imageLocality;
+    private final PlacementFailures failures;
+    private final Map<PassRestrictions.Key, NodeScope> scopes = new LinkedHashMap<>();
+    private final Map<List<Object>, NodeScope> preferredScopes = new LinkedHashMap<>();
+    private boolean shown;
+
+    PassSearch(
+            PassParts parts,
+            NodeSignals signals,
+            TenantUsage quota,
+            PassReservations reservations,
+            PassRestrictions restrictions) {
+        this.parts = parts;
+        this.tracker = parts.tracker();
+        this.signals = signals;
+        this.quota = quota;
+        this.reservations = reservations;
+        this.restrictions = restrictions;
+        this.imageLocality = new ImageLocality(tracker.state(), signals);
+        this.failures = new PlacementFailures(tracker, parts.scheduler(), parts.waits());
+    }
+
+    /** Returns a placement for the job if it fits. The scheduler then counts those resources as taken. */
+    Optional<GangPlacement> search(PendingJobs.Entry entry, QueuedJob job, long now) {
+        RequestClass requests = entry.requests();
+        PassRestrictions.Key key = restrictions.of(requests, job);
+        if (!shown) {
+            shown = true;
+            parts.scheduler().show(PlacementViews.of(tracker.state(), signals, Reserved.NOTHING));
+        }
+        NodeScope permitted = permitted(entry, job.requested(), key);
+        QuotaPlacer.Result result = place(entry, job.requested(), key, permitted, now);
+        if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
+            // The jobs of other users may well fit.
+            parts.budget().failed(requests);
+            entry.limited().holdBack(result.violation().orElseThrow(), tracker);
+        } else if (result.placement().isEmpty()) {
+            failed(entry, key, permitted, result.violation());
+        } else {
+            requests.placed(tracker.inventoryChangeCount());
+        }
+        return result.placement();
+    }
+
+    private NodeScope permitted(PendingJobs.Entry entry, long limit, PassRestrictions.Key key) {
+        return scopes.computeIfAbsent(
+                key,
+                same -> NodeScope.of(NodeFilters.ofJob(
+                        restrictions.closedTo(entry.requests(), limit),
+                        // Jobs share this scope; each gang brings its own failed nodes.
+                        Set.of(),
+                        reservations
+                                .head()
+                                .filter(reservation -> key.isBehindHead())
+                                .map(reservation -> reservation.filterFor(entry.job())))));
+    }
+
+    /** Tries the preferred nodes, then all permitted ones, and then the tenant's pre-allocations. */
+    private QuotaPlacer.Result place(
+            PendingJobs.Entry entry, long limit, PassRestrictions.Key key, NodeScope permitted, long now) {
+        RequestClass requests = entry.requests();
+        NodeScope scope = tracker.imex().narrow(tracker.state(), entry.job(), permitted);
+        QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
+        parts.planner().excludeSuspects(entry, now);
+        PendingGang gang = entry.gang(tracker);
+        List<NodeScope> first = new ArrayList<>();
+        if (gang.isRigid() && gang.avoided().disfavored().isEmpty()) {
+            preferred(requests, key, scope).ifPresent(first::add);
+            first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));
+        }
+        QuotaPlacer.Result result = first.stream()
+                .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
+                .filter(tried -> tried.placement().isPresent())
+                .findFirst()
+                .orElseGet(() -> placer.place(gang, entry.accounts(), quota, scope));
+        if (result.placement().isEmpty() && key.isBehindHead()) {
+            result = preallocated(requests, limit)
+                    .map(nodes -> tracker.imex().narrow(tracker.state(), entry.job(), nodes))
+                    .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
+                    .filter(tried -> tried.placement().isPresent())
+                    .orElse(result);
+        }
+        return result;
+    }
+
+    /**
+     * Returns the nodes of the tenant's active pre-allocations. They are within its guarantee, which overrides the
+     * backfill reservation of another tenant.
+     */
+    private Optional<NodeScope> preallocated(RequestClass requests, long limit) {
+        List<Window> own = restrictions.activeWindows().stream()
+                .filter(window -> window.preallocated() && window.admits(List.of(requests.tenant())))
+                .toList();
+        return reservations
+                .head()
+                .filter(other -> !own.isEmpty() && !other.job().getTenant().equals(requests.tenant()))
+                .map(other -> NodeScope.outside(restrictions.closedTo(requests, limit))
+                        .without(new Reserved(Set.of(), other.reserved().consumables()))
+                        .filter(node -> own.stream().anyMatch(window -> window.hasNode(node))));
+    }
+
+    /**
+     * Returns the reserved nodes that this job may use and most others may not. It tries them first, so that the others
+     * find free nodes.
+     */
+    private Optional<NodeScope> preferred(RequestClass requests, PassRestrictions.Key key, NodeScope scope) {
+        List<Window> own = restrictions.activeWindows().stream()
+                .filter(window -> window.admits(tracker.tree().path(requests.tenant())))
+                .toList();
+        Set<String> lent = reservations
+                .head()
+                .filter(reservation -> !key.isBehindHead())
+                .map(reservation -> reservation.reserved().nodes())
+                .orElse(Set.of());
+        if (own.isEmpty() && lent.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(preferredScopes.computeIfAbsent(
+                List.of(scope, own.stream().map(Window::name).toList(), lent.size()),
+                same -> scope.filter(
+                        node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
+    }
+
+    private void failed(
+            PendingJobs.Entry entry,
+            PassRestrictions.Key key,
+            NodeScope scope,
+            Optional<TenantUsage.Violation> violation) {
+        RequestClass requests = entry.requests();
+        parts.budget().failed(requests);
+        if (requests.feasibilityCheckedAtInventory != tracker.inventoryChangeCount()) {
+            requests.feasibilityCheckedAtInventory = tracker.inventoryChangeCount();
+            requests.infeasibleAtInventory =
+                    parts.planner().probeEmptyCluster(entry) ? -1 : tracker.inventoryChangeCount();
+        }
+        boolean behindHead = key.isBehindHead();
+        requests.failed(
+                tracker.releaseCount(),
+                key,
+                parts.explains()
+                        ? violation
+                                .map(exceeded -> quotaFailure(exceeded, behindHead))
+                                .orElseGet(() -> failures.explain(
+                                        entry,
+                                        scope,
+                                        restrictions.closedTo(requests, JobFacts.limit(entry.job())),
+                                        behindHead))
+                        : new RequestClass.Failure("", WaitReasons.NONE, violation, behindHead));
+    }
+
+    private RequestClass.Failure quotaFailure(TenantUsage.Violation exceeded, boolean behindHead) {
+        boolean byRunningJobs = reservations.quotaKey() == 0
+                || tracker.usage().total(exceeded.tenant()).clamped(exceeded.resource()) == exceeded.used();
+        return new RequestClass.Failure(
+                exceeded.describe() + (byRunningJobs ? "" : ", counting jobs ahead of it"),
+                exceeded.waitReason(),
+                Optional.of(exceeded),
+                behindHead);
+    }
+}
