@@ -9,6 +9,7 @@ import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.launch.TaskStart;
@@ -37,7 +38,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs tasks as processes of this machine. Agent thread only. */
+/** Runs tasks as processes of this machine. Only the agent thread calls it. */
 public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessDriver.class);
 
@@ -51,7 +52,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final Spawner spawner;
     private final TaskStart starts;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
-    /** Tasks that a worker is preparing and that are not forgotten. */
+    /** Holds the tasks that a worker is preparing and that are not forgotten. */
     private final Set<String> preparing = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -59,7 +60,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private long nowMillis;
 
     /**
-     * Threads for what may take long, so that the agent thread does not.
+     * These threads do what may take long, so that the agent thread does not block.
      *
      * @param files launches tasks and looks at checkpoints, both on file systems that may hang
      * @param images launches tasks with an image, which may have to be unpacked first
@@ -76,7 +77,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         this(settings, scans, workers, UnaryOperator.identity(), Prestart.of(List.of()));
     }
 
-    /** As above, with a meter that adds to the tasks what they have used, and with the prestart steps of their stages. */
+    /** Recovers the tasks likewise, and takes a meter that adds their usage to them, and the prestart steps of their stages. */
     public ProcessDriver(
             DriverSettings settings,
             ProcessScans scans,
@@ -90,11 +91,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         this.workers = workers;
         Path mpiLauncher;
         try {
-            // In this order, since launchers of the previous agent may load sandbox.pl at any time.
-            Scripts.makeExecutable(Scripts.install(Spawner.class, "syscalls.pl", settings.scriptsDir()));
-            Scripts.install(Spawner.class, "sandbox.pl", settings.scriptsDir());
-            Scripts.install(Spawner.class, "image-mount.pl", settings.scriptsDir());
-            Path script = Scripts.install(Spawner.class, Spawner.LAUNCHER, settings.scriptsDir());
+            Path script = LauncherScripts.install(settings.scriptsDir());
             mpiLauncher = Scripts.install(Spawner.class, "surestate-mpi-launch", settings.scriptsDir());
             Scripts.makeExecutable(mpiLauncher);
             Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-mpirun", settings.scriptsDir()));
@@ -190,7 +187,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         return e instanceof ImageException ? EndCode.END_CODE_IMAGE_FAILED : EndCode.END_CODE_LAUNCH_FAILED;
     }
 
-    /** Of what only the name says what it is, with its name. */
+    /** Returns the exception's message, preceded by its class unless the message is written for users. */
     private static String explain(Exception e) {
         boolean plain =
                 e instanceof ImageException || e instanceof TaskDeniedException || e.getClass() == IOException.class;
@@ -242,7 +239,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         }
     }
 
-    /** Deletes the logs and files that have become too old. On the housekeeping thread. */
+    /** Deletes the logs and files that have become too old. The housekeeping thread calls this. */
     public void expire(Instant now) {
         retention.expire(now);
     }
@@ -267,7 +264,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         tasks.keySet().forEach(id -> attempt(id, task -> task.poll(nowMillis, scans)));
     }
 
-    /** No start from here on; what runs goes on. */
+    /** Refuses further starts. Running tasks go on. */
     @Override
     public void close() {
         spawner.close();

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.cgroup.KernelGroups;
 import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LaunchPlan;
 import io.surestate.agent.launch.LaunchRecord;
-import io.surestate.agent.launch.Spawner;
+import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
@@ -28,8 +29,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The script alone, without an agent. */
+/** Runs the launcher alone, without an agent. */
 class LauncherScriptTest {
     private static final int PART_BYTES = 1_000;
 
@@ -40,12 +43,12 @@ class LauncherScriptTest {
 
     @BeforeEach
     void install() throws IOException {
-        script = Scripts.install(Spawner.class, Spawner.LAUNCHER, root.resolve("lib"));
+        script = LauncherScripts.install(root.resolve("lib"));
     }
 
-    private void spawn(String... lines) throws IOException {
-        // As a service that has settings of its own in the kernel.
-        Process spawner = new ProcessBuilder(
+    private Process startSpawner() throws IOException {
+        // The spawner gets an OOM score of its own, as it does in a service.
+        return new ProcessBuilder(
                         "sh",
                         "-c",
                         "echo 500 >/proc/self/oom_score_adj; exec \"$@\"",
@@ -59,7 +62,10 @@ class LauncherScriptTest {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        try (OutputStream input = spawner.getOutputStream()) {
+    }
+
+    private void spawn(String... lines) throws IOException {
+        try (OutputStream input = startSpawner().getOutputStream()) {
             input.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII));
         }
     }
@@ -114,6 +120,22 @@ class LauncherScriptTest {
         assertThat(killed.output().resolve("stdout.000000000")).hasContent("a\0b\n");
         assertThat(killed.output().resolve("stderr.000000000")).hasContent("bad\n");
         assertThat(ended.output()).doesNotExist();
+    }
+
+    /** An upgrade of the agent replaces the scripts while the spawner and its launchers run. */
+    @Test
+    void aRunningSpawnerLoadsNoPartOfTheLauncherLater() throws IOException {
+        TaskDirectory before = task("a-1", "true");
+        TaskDirectory after = task("a-2", "sh", "-c", "echo ran; exit 4");
+        try (OutputStream input = startSpawner().getOutputStream()) {
+            input.write("a-1 claim-x\n".getBytes(StandardCharsets.US_ASCII));
+            input.flush();
+            awaitEnd(before);
+            DurableFiles.removeTree(root.resolve("lib"));
+            input.write("a-2 claim-x\n".getBytes(StandardCharsets.US_ASCII));
+        }
+        assertThat(awaitEnd(after)).isEqualTo(new Exit(4, 0));
+        assertThat(after.output().resolve("stdout.000000000")).hasContent("ran\n");
     }
 
     @Test
@@ -194,7 +216,7 @@ class LauncherScriptTest {
         }
     }
 
-    /** As for IMEX channels. The numbers 3, 5, 7, 8 and 9 are null, zero, full, random and urandom. */
+    /** IMEX channels need such a filter. The numbers 3, 5, 7, 8 and 9 are null, zero, full, random and urandom. */
     @Test
     void theKernelRefusesThousandsOfDevicesAroundOneThatIsGranted() throws IOException {
         Path group = KernelGroups.unifiedOrSkip();
@@ -218,13 +240,15 @@ class LauncherScriptTest {
         }
     }
 
-    /** What Perl warns of would stand in the output of each command in a task. */
-    @Test
-    void perlHasNothingToSayOfIt() throws IOException {
-        Process check = new ProcessBuilder("perl", "-wc", script.toString())
+    /** What Perl warns of would appear in the output of each command in a task. The three scripts load all other parts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"launcher.pl", "launcher-spawn.pl", "launcher-enter.pl"})
+    void perlHasNothingToSayOfIt(String name) throws IOException {
+        Path checked = script.resolveSibling(name);
+        Process check = new ProcessBuilder("perl", "-wc", checked.toString())
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .isEqualTo(script + " syntax OK\n");
+                .isEqualTo(checked + " syntax OK\n");
     }
 }

@@ -1,0 +1,70 @@
+# Holds what the parts of launcher.pl share: a task's plan and record, and the ways to fail.
+# The plan is in task.journal in the task's directory. Its fields end with a NUL, and each has a kind and a value.
+package Launcher::Common;
+use strict;
+use warnings;
+use Config;
+use Exporter qw(import);
+
+our @EXPORT_OK = qw(attempt fail machine note read_plan refuse start_session);
+
+use constant NOT_RUNNABLE => 126;
+
+# This maps each machine to its number of the system call.
+my %SETSID = ('x86_64' => 112, 'aarch64' => 157);
+my ($MACHINE) = split /-/, $Config{archname};
+
+sub machine {
+    return $MACHINE;
+}
+
+sub fail {
+    my ($message, $status) = @_;
+    syswrite STDERR, "surestate: $message\n";
+    exit($status // NOT_RUNNABLE);
+}
+
+# Makes this process the leader of a new session.
+sub start_session {
+    my $number = $SETSID{$MACHINE};
+    if ($number) {
+        syscall $number;
+    } else {
+        require POSIX;
+        POSIX::setsid();
+    }
+}
+
+# Returns the plan of the task in this directory, which maps each kind to its values in their order.
+sub read_plan {
+    open my $file, '<', 'task.journal' or fail("task.journal: $!");
+    local $/ = "\0";
+    my %plan = map { $_ => [] } qw(oom door filter folder cores account group network variable word ids sandbox private share hide expose pin
+        secrets submit stdout stderr truncate parts copier warning);
+    while (my $field = <$file>) {
+        # What follows the last field is for the agent.
+        push @{ $plan{$1} }, $2 if $field =~ /\A(\w+) (.*)\0\z/s;
+    }
+    return %plan;
+}
+
+# Runs a step that uses sandbox.pl, which the start of an anonymous job never loads. Returns its error, if any.
+sub attempt {
+    my ($step) = @_;
+    return eval { require($0 =~ s/[^\/]*\z/sandbox.pl/r); $step->(); 1 } ? '' : $@ =~ s/\n\z//r;
+}
+
+# Fails a start, with the reason in the task's record if there is one.
+sub refuse {
+    my ($record, $error) = @_;
+    syswrite $record, 'error ' . $error =~ s/([^ -~]|[%+])/sprintf '%%%02X', ord $1/ger . "\n" if $record;
+    fail($error);
+}
+
+# Adds a line to a task's record, without which this process must not go on.
+sub note {
+    my ($record, $line) = @_;
+    defined syswrite $record, $line or exit(1);
+}
+
+1;

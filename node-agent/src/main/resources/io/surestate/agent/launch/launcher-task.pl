@@ -1,0 +1,178 @@
+# Runs one task to its end: starts its program, copies its output, and records its exit.
+package Launcher::Task;
+use strict;
+use warnings;
+use Exporter qw(import);
+
+BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-common.pl}r); Launcher::Common->import(qw(attempt fail note read_plan refuse start_session)) }
+BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-exec.pl}r); Launcher::Exec->import(qw(attach_device_filter become)) }
+
+our @EXPORT_OK = qw(launch process_line);
+
+use constant {
+    WNOHANG    => 1,
+    READ_BYTES => 65536,
+    # The end of a program whose children still write is noticed at most this late.
+    LOOK_SECONDS => 1,
+};
+
+# This script appends its input to a file, and closes standard error once that is open. It outlasts a stop, to write the task's last lines.
+my $COPIER = <<'END';
+trap '' HUP INT TERM
+[ -z "$SLURM_UMASK" ] || umask "$SLURM_UMASK"
+case $1 in ?*/*) mkdir -p -- "${1%/*}" || exit ;; esac
+[ -z "$2" ] || : >"$1"
+exec cat >>"$1" 2>/dev/null
+END
+
+# Returns the line of a task's record that identifies this process by its PID and start time.
+sub process_line {
+    my ($role) = @_;
+    open my $file, '<', '/proc/self/stat' or exit(1);
+    my $stat = <$file>;
+    my $began = (split ' ', substr $stat, rindex($stat, ')') + 2)[19];
+    # In a sandbox, $$ is not the PID that the agent sees.
+    my ($pid) = split ' ', $stat;
+    return "$role $pid $began\n";
+}
+
+# Writes a task's output to rotated files. On a full disk, output is dropped until the next file so that the task never blocks.
+sub append_log {
+    my ($output, $part_bytes, $data) = @_;
+    $output->{bytes} += length $data;
+    while (length $data) {
+        if (!$output->{left}) {
+            my $number = $output->{number}++;
+            unlink sprintf 'out/%s.%09d', $output->{name}, $number - $output->{parts} if $number >= $output->{parts};
+            $output->{left} = $part_bytes;
+            mkdir 'out', 0700;
+            open $output->{part}, '>', sprintf 'out/%s.%09d', $output->{name}, $number or $output->{part} = undef;
+        }
+        my $piece = substr $data, 0, $output->{left}, '';
+        $output->{left} -= length $piece;
+        my $written = $output->{part} ? syswrite $output->{part}, $piece : 0;
+        $output->{part} = undef if ($written // 0) != length $piece;
+    }
+}
+
+# Returns the CPU time of the processes that this one has waited for, and of those that they have waited for.
+sub children_seconds {
+    my (undef, undef, $user, $system) = times;
+    return $user + $system;
+}
+
+# Notes how the program ended, if it has, and its CPU time.
+sub ended {
+    my ($leader, $record, $flags) = @_;
+    my $cpu_before = children_seconds();
+    return 0 if waitpid($leader, $flags) != $leader;
+    # A failed write is ignored, because the output of the program's children must be read even if the disk is full.
+    syswrite $record, sprintf "cpu %.0f\nexit %d %d\n", 1000 * (children_seconds() - $cpu_before), $? >> 8, $? & 127;
+    return 1;
+}
+
+# Forks, into the plan's sandbox if it has one. Also returns its namespaces, or why it cannot be entered.
+sub fork_for {
+    my ($plan) = @_;
+    my ($child, $namespaces, $error);
+    for my $sandbox (@{ $plan->{sandbox} }) {
+        $error = attempt(sub { Sandbox::isolating(sub { ($child, $namespaces) = Sandbox::fork_into($sandbox, 'create') }) });
+    }
+    return ($child // fork // exit(1), $namespaces, $error);
+}
+
+# The plan of a container describes its runtime, which is root. The writers of its output files have one of their own.
+sub copier_plan {
+    my ($plan) = @_;
+    my %own = ((map { $_ => [] } keys %$plan), map { $_ => $plan->{$_} } qw(oom variable truncate));
+    /\A(\w+) (.*)\z/s and push @{ $own{$1} }, $2 for @{ $plan->{copier} };
+    return \%own;
+}
+
+# Starts the writer of an output file. It is a process of the task, so the path is opened with no other rights, view and limits.
+sub start_copier {
+    my ($plan, $output, $errors) = @_;
+    my ($file) = @{ $plan->{ $output->{name} } } or return;
+    $plan = copier_plan($plan) if @{ $plan->{copier} };
+    pipe my $input, $output->{copy} or exit(1);
+    my ($copier, $namespaces, $error) = fork_for($plan);
+    return $copier if $copier;
+    open STDIN, '<&', $input or exit(1);
+    open STDERR, '>&', $errors or exit(1);
+    fail($error) if $error;
+    start_session();
+    attach_device_filter($plan->{door}[0], $_) for @{ $plan->{filter} };
+    my @variables = ("PATH=$ENV{PATH}", 'LC_ALL=C.UTF-8', grep { /\A(?:SURESTATE_|SLURM_UMASK=0?[0-7]{1,3}\z)/ } @{ $plan->{variable} });
+    my @truncate = grep { $_ eq $file } @{ $plan->{truncate} };
+    become({ %$plan, variable => \@variables }, ['sh', '-c', $COPIER, 'sh', $file, @truncate], namespaces => $namespaces);
+}
+
+# Copies both outputs until their last writer is gone, calling $look in between. Whenever the other one continues, the lengths of both
+# are first added to the stream "order".
+sub copy_outputs {
+    my ($part_bytes, $look, @outputs) = @_;
+    local $SIG{PIPE} = 'IGNORE';
+    my $order = { name => 'order', parts => 2 };
+    my $previous;
+    while (my @open = grep { $_->{from} } @outputs) {
+        my $ready = '';
+        vec($ready, fileno $_->{from}, 1) = 1 for @open;
+        my $count = select $ready, undef, undef, LOOK_SECONDS;
+        for my $output ($count > 0 ? grep { vec $ready, fileno $_->{from}, 1 } @open : ()) {
+            my $data;
+            if (!sysread $output->{from}, $data, READ_BYTES) {
+                delete @$output{qw(from copy)};
+                next;
+            }
+            if ($output->{copy} && !syswrite $output->{copy}, $data) {
+                delete $output->{copy};
+                $data .= "\nsurestate: cannot write the output file any more; this log continues\n";
+            }
+            append_log($order, $part_bytes, pack 'Q>*', map { $_->{bytes} // 0 } @outputs) if $previous && $previous != $output;
+            $previous = $output;
+            append_log($output, $part_bytes, $data);
+        }
+        $look->();
+    }
+}
+
+# Starts a task's program, the leader of a session of its own, and copies its outputs until their last writer is gone.
+sub launch {
+    my ($record, $part_bytes) = @_;
+    my %plan = read_plan();
+    pipe my $out, my $out_end or exit(1);
+    pipe my $err, my $err_end or exit(1);
+    pipe my $file_errors, my $file_errors_end or exit(1);
+    my ($leader, $namespaces, $error) = fork_for(\%plan);
+    if (!$leader) {
+        open STDOUT, '>&', $out_end or exit(1);
+        # One pipe for one file keeps the exact order.
+        open STDERR, '>&', @{ $plan{stdout} } && !@{ $plan{stderr} } ? $out_end : $err_end or exit(1);
+        note($record, process_line('leader'));
+        # A process that marks the directory sees the leader in the record, or else this process sees the mark.
+        kill KILL => $$ if -e 'stop' || -e 'fenced' || -e 'void';
+        start_session();
+        refuse($record, $error) if $error;
+        close $file_errors_end;
+        # This reads to the end, because mkdir writes its message in parts.
+        $error = '';
+        1 while sysread $file_errors, $error, READ_BYTES, length $error;
+        refuse($record, 'output file: ' . $error =~ s/\A\w+: (\d+: )?|\n//gr) if length $error;
+        syswrite STDERR, "surestate: $_\n" for @{ $plan{warning} };
+        attach_device_filter($plan{door}[0], $_) for @{ $plan{filter} };
+        become(\%plan, $plan{word}, namespaces => $namespaces, record => $record);
+    }
+    close $out_end;
+    close $err_end;
+    my $parts = $plan{parts}[0] // 2;
+    my @outputs = ({ from => $out, name => 'stdout', parts => $parts }, { from => $err, name => 'stderr', parts => $parts });
+    my @copiers = map { start_copier(\%plan, $_, $file_errors_end) } @outputs;
+    close $file_errors_end;
+    my $over = 0;
+    copy_outputs($part_bytes, sub { $over ||= ended($leader, $record, WNOHANG) }, @outputs);
+    $over || ended($leader, $record, 0);
+    waitpid $_, 0 for @copiers;
+    note($record, "copied\n");
+}
+
+1;
