@@ -3,7 +3,6 @@ package io.surestate.statemachine.job;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Ranges;
 import io.surestate.api.v1.ClassLimits;
-import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
@@ -11,23 +10,21 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.state.Backlog;
 import io.surestate.statemachine.state.ClusterState;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import io.surestate.statemachine.state.JobClassLookup;
 import java.util.Optional;
 
-/** The rules of job classes that apply checks, since another command could change their outcome. The leader checks the others. */
+/** Checks during apply those rules of job classes whose outcome another command could change. The leader checks the others. */
 final class ClassBounds {
     private ClassBounds() {}
 
-    /** Not RESOURCE_EXHAUSTED, which clients retry at once. */
+    /** Refuses a submission that exceeds a limit on submitted jobs. The code is not RESOURCE_EXHAUSTED, which clients retry at once. */
     static Optional<Outcome> submissionRefusal(ClusterState state, Job job) {
         return countRefusal(state, job, Backlog.ofSubmitted(job.getSpec()).jobs());
     }
 
-    /** @param more how many jobs join its classes */
+    /** Returns a refusal if the job's classes cannot take {@code more} further jobs. */
     static Optional<Outcome> countRefusal(ClusterState state, Job job, long more) {
-        for (JobClass one : classesOf(state, job)) {
+        for (JobClass one : JobClassLookup.of(state, job.getSpec())) {
             for (JobClasses.Scope scope : JobClasses.Scope.values()) {
                 ClassLimits limits = scope.limits(one);
                 if (!limits.hasSubmittedJobs()) {
@@ -47,9 +44,9 @@ final class ClassBounds {
         return Optional.empty();
     }
 
-    /** @param millis a new time limit; 0 = none */
+    /** Returns a refusal if a class of the job forbids this new time limit, where 0 means none. */
     static Optional<Outcome> timeLimitRefusal(ClusterState state, Job job, long millis) {
-        return classesOf(state, job).stream()
+        return JobClassLookup.of(state, job.getSpec()).stream()
                 .filter(one ->
                         one.getMaxTimeLimitMillis() != 0 && (millis == 0 || millis > one.getMaxTimeLimitMillis()))
                 .findFirst()
@@ -58,14 +55,5 @@ final class ClassBounds {
                         "timeLimit: " + (millis == 0 ? "none" : Ranges.describe(millis)) + " (expected: at most "
                                 + Ranges.describe(one.getMaxTimeLimitMillis()) + ", the maxTimeLimit of class "
                                 + one.getName() + ")"));
-    }
-
-    /** Those that it names and that still exist. */
-    private static List<JobClass> classesOf(ClusterState state, Job job) {
-        Map<String, JobClass> all = state.resources().of(ConfigResource.KindCase.JOBCLASS, JobClass.class);
-        return JobClasses.of(job.getSpec()).stream()
-                .map(all::get)
-                .filter(Objects::nonNull)
-                .toList();
     }
 }

@@ -6,32 +6,19 @@ import io.surestate.api.limits.JobClassLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.JobClass;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** Partitions and QOS. The classes must agree with each other after every command. */
+/** Stores partitions and QOS. The classes must agree with each other after every command. */
 public final class JobClassKind extends ResourceKind<JobClass> {
     JobClassKind() {
         super(KindCase.JOBCLASS, JobClass.class, JobClass.parser(), JobClass::getName, JobClassLimits.CLASSES_MAX);
-    }
-
-    /** Those that the job names and that still exist. */
-    public List<JobClass> of(ClusterState state, JobSpec spec) {
-        List<String> names = JobClasses.of(spec);
-        return names.isEmpty()
-                ? List.of()
-                : names.stream()
-                        .map(name -> in(state).get(name))
-                        .filter(Objects::nonNull)
-                        .toList();
     }
 
     @Override

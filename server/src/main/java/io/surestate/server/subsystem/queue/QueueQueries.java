@@ -29,7 +29,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.JobClassLookup;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 
 /** Answers questions about the queue on the leader. Estimates run on their own executor, one at a time. Thread-safe. */
 public final class QueueQueries {
-    /** Queries that may wait for the executor. */
+    /** This many queries may wait for the executor. */
     public static final int WAITING_MAX = 32;
 
     private static final long SNAPSHOT_SECONDS_MAX = 30;
@@ -59,7 +59,7 @@ public final class QueueQueries {
         this.executor = executor;
     }
 
-    /** @param tenant empty = all */
+    /** Lists the queue of one tenant, or of all if the tenant is empty. */
     CompletableFuture<GetQueueResponse> queue(String tenant, int limit) {
         return query(
                 queue -> queue.snapshot(
@@ -157,7 +157,7 @@ public final class QueueQueries {
         return wait.dueMillis() != 0 && (expectedStart == 0 || wait.dueMillis() < expectedStart);
     }
 
-    /** Of an array, one element. Dependencies on jobs that have finished count as satisfied. */
+    /** Explains a job that is not submitted, or one element if it is an array. Dependencies on jobs that have finished count as satisfied. */
     public CompletableFuture<JobExplanation> explainDraft(StateView view, Job admitted) {
         Job.Builder draft = admitted.toBuilder().setUid(DRAFT_UID);
         List<Dependency> open = Dependency.listOf(admitted.getSpec().getDependencies()).stream()
@@ -245,7 +245,7 @@ public final class QueueQueries {
                 .setTenant(job.getTenant())
                 .setUid(job.getUid())
                 .setPriority(job.getSpec().getPriority()
-                        + ResourceKinds.JOB_CLASS.of(snapshot.state(), job.getSpec()).stream()
+                        + JobClassLookup.of(snapshot.state(), job.getSpec()).stream()
                                 .mapToInt(JobClass::getPriority)
                                 .sum())
                 .setTimeLimitMillis(job.getSpec().getTimeLimitMillis())
