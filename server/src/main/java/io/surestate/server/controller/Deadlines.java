@@ -30,10 +30,12 @@ public final class Deadlines implements Controller {
     private final ClusterClock clock;
     private final GroupCommit commit;
     private final Proposals proposals;
-    private boolean inFlight;
+    /** Counts the ticks and marks that are proposed and not answered yet. */
+    private int unanswered;
+
     private long lastTickMillis;
 
-    /** A revision without pending deadlines. Time alone adds none, so an idle leader need not scan its nodes again. */
+    /** Holds a revision without pending deadlines. Time alone adds none, so an idle leader need not scan its nodes again. */
     private long quietRevision;
 
     public Deadlines(ControllerContext at, GroupCommit commit) {
@@ -45,7 +47,7 @@ public final class Deadlines implements Controller {
 
     @Override
     public void begin(long term) {
-        inFlight = false;
+        unanswered = 0;
         lastTickMillis = 0;
         quietRevision = 0;
     }
@@ -54,7 +56,7 @@ public final class Deadlines implements Controller {
     public void poll() {
         ClusterState state = views.newest().state();
         long now = clock.millis();
-        if (inFlight || !state.initialised()) {
+        if (unanswered > 0 || !state.initialised()) {
             return;
         }
         if (now - lastTickMillis >= TICK_MILLIS && anyDue(state, now)) {
@@ -62,26 +64,25 @@ public final class Deadlines implements Controller {
             tick(ticksNeeded(state, now));
         } else if (now - state.meta().getTimeMillis() >= MARK_MILLIS
                 && (deadlinePending(state, now) || WallOffset.isOutdated(state.meta(), now, clock.wallMillis()))) {
-            inFlight = true;
+            unanswered = 1;
             long term = proposals.term();
-            commit.markTime().whenComplete((revision, failure) -> markDone(term));
+            commit.markTime().whenComplete((revision, failure) -> proposals.onLoop(term, () -> unanswered--));
         }
     }
 
     private void tick(int count) {
-        inFlight = true;
-        for (int left = count - 1; left >= 0; left--) {
-            boolean last = left == 0;
+        unanswered = count;
+        for (int i = 0; i < count; i++) {
             proposals.propose(
-                    Envelope.newBuilder().setTick(Tick.getDefaultInstance()), (outcome, failure) -> inFlight &= !last);
+                    Envelope.newBuilder().setTick(Tick.getDefaultInstance()), (outcome, failure) -> unanswered--);
         }
     }
 
     /** A tick removes a bounded number of expired outcomes, and the rest still count against their principal's limit. */
     private static int ticksNeeded(ClusterState state, long now) {
-        int expired = state.expiredOutcomes(now, TICKS_AT_ONCE_MAX * LogLimits.EXPIRIES_PER_TICK_MAX)
-                .size();
-        return Math.max(1, (expired + LogLimits.EXPIRIES_PER_TICK_MAX - 1) / LogLimits.EXPIRIES_PER_TICK_MAX);
+        int expired = state.expiredOutcomeCount(now);
+        int ticks = (expired + LogLimits.EXPIRIES_PER_TICK_MAX - 1) / LogLimits.EXPIRIES_PER_TICK_MAX;
+        return Math.max(1, Math.min(ticks, TICKS_AT_ONCE_MAX));
     }
 
     private static boolean anyDue(ClusterState state, long now) {
@@ -93,14 +94,6 @@ public final class Deadlines implements Controller {
 
     private static boolean isDue(OptionalLong deadline, long now) {
         return deadline.isPresent() && deadline.getAsLong() <= now;
-    }
-
-    private void markDone(long term) {
-        proposals.onLoop(() -> {
-            if (term == proposals.term()) {
-                inFlight = false;
-            }
-        });
     }
 
     private boolean deadlinePending(ClusterState state, long now) {
@@ -128,6 +121,6 @@ public final class Deadlines implements Controller {
 
     @Override
     public void end() {
-        inFlight = false;
+        unanswered = 0;
     }
 }

@@ -9,8 +9,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How controllers propose: every command carries the term that the controller began in, and the outcome comes back on the leader loop, and only
- * while that term lasts. Leader loop only.
+ * Proposes the commands of controllers. Every command carries the term that the controller began in, and the outcome comes back on the leader loop, and only
+ * while that term lasts. Only the leader loop calls it.
  */
 public final class Proposals {
 
@@ -31,7 +31,7 @@ public final class Proposals {
         term = -1;
     }
 
-    /** The term in which controllers run; -1 = none. */
+    /** Returns the term in which controllers run, or -1 if there is none. */
     public long term() {
         return term;
     }
@@ -51,12 +51,7 @@ public final class Proposals {
                         loop);
     }
 
-    /** Runs on the leader loop. */
-    void onLoop(Runnable work) {
-        loop.execute(work);
-    }
-
-    /** Runs on the leader loop if that term still lasts. Any thread. */
+    /** Runs the work on the leader loop if that term still lasts. Any thread may call this. */
     public void onLoop(long inTerm, Runnable work) {
         loop.execute(() -> {
             if (inTerm == term) {
@@ -65,7 +60,7 @@ public final class Proposals {
         });
     }
 
-    /** Remembers the term; the first controller of the list. */
+    /** Returns the controller that remembers the term. It must be the first of the list. */
     public Controller controller() {
         return new Controller() {
             @Override
@@ -80,7 +75,7 @@ public final class Proposals {
 
             @Override
             public void poll() {
-                // Nothing to do as time passes.
+                // Nothing here depends on time.
             }
 
             @Override

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** The live cluster state at one revision. Immutable. */
+/** Holds the live cluster state at one revision. Immutable. */
 public final class ClusterState {
     private static final ClusterState EMPTY = new ClusterState(
             0,
@@ -66,17 +66,17 @@ public final class ClusterState {
         this.quotas = quotas;
     }
 
-    /** Before the first entry. */
+    /** Returns the state before the first entry. */
     public static ClusterState empty() {
         return EMPTY;
     }
 
-    /** Log index of the last applied entry; 0 = none. */
+    /** Returns the log index of the last applied entry, or 0 if there is none. */
     public long revision() {
         return revision;
     }
 
-    /** Term of the last applied entry. */
+    /** Returns the term of the last applied entry. */
     public long term() {
         return term;
     }
@@ -85,37 +85,37 @@ public final class ClusterState {
         return meta;
     }
 
-    /** The accelerator performance table. */
+    /** Returns the accelerator performance table. */
     public Accelerators accelerators() {
         return new Accelerators(meta.getAcceleratorsList());
     }
 
-    /** Totals and usage of cluster-wide consumable resources. */
+    /** Returns the totals and usage of cluster-wide consumable resources. */
     public ConsumableTable consumables() {
         return nodes.ofCluster();
     }
 
-    /** Power budgets and fabric pools, with their use. */
+    /** Returns the power budgets and fabric pools, with their use. */
     public DomainTable domains() {
         return domains;
     }
 
-    /** The usage that counts towards quotas and class limits. */
+    /** Returns the usage that counts towards quotas and class limits. */
     public QuotaTable quotas() {
         return quotas;
     }
 
-    /** Live allocations that use cluster-wide resources, by node, then by id. */
+    /** Returns the live allocations that use cluster-wide resources, by node, then by id. */
     public List<Allocation> takersOfCluster() {
         return owned(AllocationIndex.OF_CLUSTER);
     }
 
-    /** Those of them that are nominations. */
+    /** Returns the nominations that use cluster-wide resources. */
     public List<Allocation> nominatedOfCluster() {
         return owned(AllocationIndex.NOMINATED_OF_CLUSTER);
     }
 
-    /** Whether the cluster's first command was applied. */
+    /** Returns whether the cluster's first command was applied. */
     public boolean initialised() {
         return !meta.getClusterId().isEmpty();
     }
@@ -128,47 +128,47 @@ public final class ClusterState {
         return jobs.named(tenant, name);
     }
 
-    /** The first tenants that have live jobs. */
+    /** Returns the first tenants that have live jobs. */
     public List<String> tenantsWithJobs(int limit) {
         return jobs.tenants(limit);
     }
 
-    /** Live jobs by uid, which is by age. */
+    /** Returns the live jobs by uid, which is by age. */
     public Collection<JobEntry> jobs() {
         return jobs.byUid().values();
     }
 
-    /** Live jobs with a greater uid than the given one, by uid. */
+    /** Returns the live jobs with a greater uid than the given one, by uid. */
     public Collection<JobEntry> jobsAfter(String uid) {
         return jobs.byUid().tailMap(uid, false).values();
     }
 
-    /** The live elements of a live array, by name. */
+    /** Returns the live elements of a live array, by name. */
     public List<JobEntry> elements(Job array) {
         return jobs.elements(array);
     }
 
-    /** Schedulable jobs by priority, then age. */
+    /** Returns the schedulable jobs by priority, then age. */
     public SortedSet<PendingJob> pending() {
         return jobs.pending();
     }
 
-    /** By tenant, of those with pending jobs. */
+    /** Returns the backlog of each tenant that has pending jobs. */
     public SortedMap<String, Backlog> backlogs() {
         return jobs.backlogs();
     }
 
-    /** The jobs that wait or run for a {@link JobClasses.Scope#holder}. Each element of an array counts. */
+    /** Returns how many jobs wait or run for a {@link JobClasses.Scope#holder}. Each element of an array counts. */
     public long classJobs(String holder) {
         return jobs.classJobs().getOrDefault(holder, 0L);
     }
 
-    /** Running jobs below their desired tasks or spares, in queue order. */
+    /** Returns the running jobs below their desired tasks or spares, in queue order. */
     public SortedSet<PendingJob> growing() {
         return jobs.growing();
     }
 
-    /** The jobs that copy the results of others, by uid. */
+    /** Returns the jobs that copy the results of others, by uid. */
     public List<JobEntry> jobsWithInputs() {
         return jobs.withInputs().stream().map(uid -> job(uid).orElseThrow()).toList();
     }
@@ -177,67 +177,67 @@ public final class ClusterState {
         return nodes.node(name);
     }
 
-    /** The node that last registered with this id. */
+    /** Returns the node that last registered with this id. */
     public Optional<NodeEntry> nodeWithId(String id) {
         return nodes.withId(id);
     }
 
-    /** Nodes by name. */
+    /** Returns the nodes by name. */
     public Collection<NodeEntry> nodes() {
         return nodes.byName().values();
     }
 
-    /** Cordoned nodes by name. */
+    /** Returns the cordoned nodes by name. */
     public List<NodeEntry> cordonedNodes() {
         return nodes.cordoned().stream().map(name -> node(name).orElseThrow()).toList();
     }
 
-    /** Nodes that have devices on probation, by name. */
+    /** Returns the nodes that have devices on probation, by name. */
     public List<NodeEntry> nodesOnProbation() {
         return nodes.probation().stream().map(name -> node(name).orElseThrow()).toList();
     }
 
-    /** Names of the nodes that have quarantined devices. */
+    /** Returns the names of the nodes that have quarantined devices. */
     public SortedSet<String> nodesWithQuarantines() {
         return nodes.quarantines();
     }
 
-    /** Nodes with a greater name than the given one, by name. */
+    /** Returns the nodes with a greater name than the given one, by name. */
     public Collection<NodeEntry> nodesAfter(String name) {
         return nodes.byName().tailMap(name, false).values();
     }
 
-    /** A live allocation. */
+    /** Returns a live allocation. */
     public Optional<Allocation> allocation(String node, String id) {
         return node(node).flatMap(entry -> entry.allocation(id));
     }
 
-    /** Allocations that a hold keeps, by node, then by id. */
+    /** Returns the allocations that a hold keeps, by node, then by id. */
     public List<Allocation> heldBy(String hold) {
         return owned(AllocationIndex.ofHold(hold));
     }
 
-    /** Live allocations of a name, by node, then by id. */
+    /** Returns the live allocations of a name, by node, then by id. */
     public List<Allocation> named(String tenant, String name) {
         return owned(AllocationIndex.ofName(tenant, name));
     }
 
-    /** A job's nominations, by node, then by id. */
+    /** Returns a job's nominations, by node, then by id. */
     public List<Allocation> nominatedFor(String jobUid) {
         return owned(AllocationIndex.ofNominatedJob(jobUid));
     }
 
-    /** The spares of a running job, by node, then by id. */
+    /** Returns the spares of a running job, by node, then by id. */
     public List<Allocation> sparesOf(String jobUid) {
         return owned(AllocationIndex.ofSpares(jobUid));
     }
 
-    /** Live allocations with an IMEX channel of this NVLink domain, by node, then by id. */
+    /** Returns the live allocations with an IMEX channel of this NVLink domain, by node, then by id. */
     public List<Allocation> imexHolders(String domain) {
         return owned(AllocationIndex.ofImexDomain(domain));
     }
 
-    /** Their number, without reading them. */
+    /** Returns the number of {@link #imexHolders} without reading them. */
     public int imexHolderCount(String domain) {
         return nodes.byOwner().of(AllocationIndex.ofImexDomain(domain)).size();
     }
@@ -254,27 +254,27 @@ public final class ClusterState {
         return Collections.unmodifiableList(owned);
     }
 
-    /** An active or recently ended hold. */
+    /** Returns an active or recently ended hold. */
     public Optional<Hold> hold(String id) {
         return holds.hold(id);
     }
 
-    /** Holds by id, which is by age. */
+    /** Returns the holds by id, which is by age. */
     public Collection<Hold> holds() {
         return holds.byId().values();
     }
 
-    /** Holds with a greater id than the given one, by id. */
+    /** Returns the holds with a greater id than the given one, by id. */
     public Collection<Hold> holdsAfter(String id) {
         return holds.byId().tailMap(id, false).values();
     }
 
-    /** The number of active holds. */
+    /** Returns the number of active holds. */
     public int activeHolds() {
         return holds.active();
     }
 
-    /** Holds of an owner that are active or remembered. */
+    /** Returns how many holds of an owner are active or remembered. */
     public int holdsOf(HoldOwner owner) {
         return holds.of(owner).all();
     }
@@ -283,19 +283,19 @@ public final class ClusterState {
         return holds.of(owner).active();
     }
 
-    /** Id of the ended hold of an owner that is the first to be forgotten. */
+    /** Returns the id of the ended hold of an owner that is the first to be forgotten. */
     public Optional<String> oldestEndedHoldOf(HoldOwner owner) {
         return holds.of(owner).ended().stream().findFirst().map(HoldTable.Due::id);
     }
 
-    /** Cluster time at which the next hold expires or is forgotten; empty = there is none. */
+    /** Returns the cluster time at which the next hold expires or is forgotten, or empty if there is none. */
     public OptionalLong earliestHoldMillis() {
         return holds.due().isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(holds.due().first().millis());
     }
 
-    /** Holds that are to expire or to be forgotten at this cluster time, the first due first. */
+    /** Returns the holds that are to expire or to be forgotten at this cluster time, the first due first. */
     public List<Hold> dueHolds(long timeMillis, int limit) {
         return holds.due().stream()
                 .takeWhile(due -> due.millis() <= timeMillis)
@@ -308,24 +308,24 @@ public final class ClusterState {
         return requests.outcome(key);
     }
 
-    /** Outcomes kept for the key's tenant and principal. */
+    /** Returns how many outcomes are kept for the key's tenant and principal. */
     public int outcomesOfOwner(RequestKey key) {
         return requests.countOf(key).outcomes();
     }
 
-    /** Ids of acknowledged and sealed requests that are remembered for the key's tenant and principal. */
+    /** Returns how many ids of acknowledged and sealed requests are remembered for the key's tenant and principal. */
     public int usedIdsOfOwner(RequestKey key) {
         return requests.countOf(key).usedIds();
     }
 
-    /** Cluster time at which the next outcome may be forgotten; empty = there is none. */
+    /** Returns the cluster time at which the next outcome may be forgotten, or empty if there is none. */
     public OptionalLong earliestExpiryMillis() {
         return requests.expiries().isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(requests.expiries().first().millis());
     }
 
-    /** Keys of outcomes that expired at or before this cluster time, oldest first. */
+    /** Returns the keys of outcomes that expired at or before this cluster time, oldest first. */
     public List<RequestKey> expiredOutcomes(long timeMillis, int limit) {
         return requests.expiries().stream()
                 .takeWhile(expiry -> expiry.millis() <= timeMillis)
@@ -334,32 +334,39 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Estimated heap of the outcomes and used ids of the key's tenant and principal. */
+    /** Returns how many outcomes expired at or before this cluster time, without reading them. */
+    public int expiredOutcomeCount(long timeMillis) {
+        // The empty key sorts before every other.
+        RequestTable.Expiry firstLater = new RequestTable.Expiry(timeMillis + 1, RequestKey.getDefaultInstance());
+        return requests.expiries().headSet(firstLater, false).size();
+    }
+
+    /** Returns the estimated heap of the outcomes and used ids of the key's tenant and principal. */
     public long outcomeBytesOfOwner(RequestKey key) {
         return requests.countOf(key).bytes();
     }
 
-    /** The objects of all resource kinds. */
+    /** Returns the objects of all resource kinds. */
     public ResourceTable resources() {
         return resources;
     }
 
-    /** A stored token, or the revocation of another credential. */
+    /** Returns a stored token, or the revocation of another credential. */
     public Optional<Token> token(String id) {
         return Optional.ofNullable(resources.of(KindCase.TOKEN, Token.class).get(id));
     }
 
-    /** By id. */
+    /** Returns the stored tokens and revocations by id. */
     public Collection<Token> tokens() {
         return resources.of(KindCase.TOKEN, Token.class).values();
     }
 
-    /** Tenants and advance reservations. */
+    /** Returns the tenants and advance reservations. */
     public SchedulingPolicy policy() {
         return new SchedulingPolicy(resources);
     }
 
-    /** True only if no node and no allocation differs; cheap, for states derived from one another. */
+    /** Returns true only if no node and no allocation differs. The test is cheap, and suits states that derive from one another. */
     @SuppressWarnings("ReferenceEquality")
     public boolean sharesNodesWith(ClusterState other) {
         return nodes.byName() == other.nodes.byName();
@@ -377,7 +384,7 @@ public final class ClusterState {
                 requests.byKey().size());
     }
 
-    /** Estimated heap of this state, with the allocations that pending tasks will get. */
+    /** Returns the estimated heap of this state, with the allocations that pending tasks will get. */
     public long heapBytes() {
         long tasks = (long) jobs.tasks() * HeapSize.TASK_BYTES;
         long allocations = HeapSize.ofAllocations(Math.max(jobs.tasks(), nodes.allocations()));
@@ -391,12 +398,12 @@ public final class ClusterState {
                 + resources.heapBytes();
     }
 
-    /** The part of {@link #heapBytes} that outcomes of requests take. */
+    /** Returns the part of {@link #heapBytes} that outcomes of requests take. */
     public long outcomeHeapBytes() {
         return requests.bytes();
     }
 
-    /** The same state at a later revision. */
+    /** Returns the same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
         return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources, domains, quotas);

@@ -89,6 +89,12 @@ class ExactlyOnceTest {
             cluster.advance(1);
             cluster.run(submit(cluster, "r2", "b"));
             assertThat(cluster.state().earliestExpiryMillis()).hasValue(old.getExpiresMillis());
+            assertThat(cluster.state().expiredOutcomeCount(old.getExpiresMillis() - 1))
+                    .isZero();
+            assertThat(cluster.state().expiredOutcomeCount(old.getExpiresMillis()))
+                    .isEqualTo(1);
+            assertThat(cluster.state().expiredOutcomeCount(old.getExpiresMillis() + 1))
+                    .isEqualTo(2);
             cluster.advance(TTL_MILLIS - 1);
             cluster.run(Commands.tick());
             assertThat(cluster.state().outcome(Commands.key("r1"))).isEmpty();
