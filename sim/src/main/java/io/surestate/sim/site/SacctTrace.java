@@ -1,6 +1,7 @@
 package io.surestate.sim.site;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.manifest.TresAmount;
 import io.surestate.sim.trace.TraceBounds;
 import io.surestate.sim.trace.TraceException;
 import io.surestate.sim.trace.TraceRow;
@@ -22,14 +23,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The jobs in the output of {@code sacct -P}.
+ * Holds the jobs in the output of {@code sacct -P}.
  *
  * @param jobs those that started, in the order in which they became eligible
  * @param neverStarted how many others there are
  */
 public record SacctTrace(List<RecordedJob> jobs, int neverStarted) {
     private static final Pattern LIMIT = Pattern.compile("(?:([0-9]{1,4})-)?(?:([0-9]{1,2}):)?([0-9]{1,2}):([0-9]{2})");
-    private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,10}(?:\\.[0-9]{1,6})?)([KMGTP]?)");
     private static final String NO_TIME = "(?i)|none|unknown";
 
     /** Steps are skipped. A job that had not ended runs until the last time in the file. */
@@ -102,7 +102,7 @@ public record SacctTrace(List<RecordedJob> jobs, int neverStarted) {
                 return seconds * 1_000;
             }
         } catch (DateTimeParseException malformed) {
-            // Reported below.
+            // The statement below reports it.
         }
         throw row.wrong(column, text, "a time such as 2027-01-04T09:30:00");
     }
@@ -124,14 +124,9 @@ public record SacctTrace(List<RecordedJob> jobs, int neverStarted) {
                         .sum();
     }
 
-    /** Memory without a unit is in mebibytes. */
     private static long amount(TraceRow row, Map<String, String> tres, String name) {
-        Matcher amount = AMOUNT.matcher(tres.getOrDefault(name, "0"));
-        if (!amount.matches()) {
-            throw row.wrong("alloctres", row.text("alloctres"), "amounts such as cpu=8,mem=32G,node=1");
-        }
-        String unit = amount.group(2).isEmpty() && name.equals("mem") ? "M" : amount.group(2);
-        return (long)
-                (Double.parseDouble(amount.group(1)) * Math.pow(1_024, unit.isEmpty() ? 0 : "KMGTP".indexOf(unit) + 1));
+        return (long) TresAmount.allocated(name, tres.getOrDefault(name, "0"))
+                .orElseThrow(
+                        () -> row.wrong("alloctres", row.text("alloctres"), "amounts such as cpu=8,mem=32G,node=1"));
     }
 }
