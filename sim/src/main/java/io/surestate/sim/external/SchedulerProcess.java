@@ -13,12 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A user's scheduler and the socket to it. What it prints goes to standard error. Not thread-safe. */
+/** Runs a user's scheduler, and holds the socket to it. What the scheduler prints goes to standard error. Not thread-safe. */
 final class SchedulerProcess implements AutoCloseable {
-    private static final long CONNECT_SECONDS_MAX = 300;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(5);
     private static final long EXIT_SECONDS_MAX = 10;
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
 
@@ -51,14 +50,15 @@ final class SchedulerProcess implements AutoCloseable {
     }
 
     private static SchedulerProcess accept(ServerSocketChannel listening, Process process) {
-        process.onExit()
-                .completeOnTimeout(process, CONNECT_SECONDS_MAX, TimeUnit.SECONDS)
-                .thenRun(() -> closeQuietly(listening));
+        SocketTimeout connecting = new SocketTimeout(CONNECT_TIMEOUT, () -> closeQuietly(listening));
+        var unused = process.onExit().thenRun(connecting::expire);
         try {
             return new SchedulerProcess(process, new FramedChannel(listening.accept()));
         } catch (IOException closed) {
             throw new SchedulerFailure(
                     end(process) + " without connecting (expected: a program that calls the scheduler library's run)");
+        } finally {
+            connecting.cancel();
         }
     }
 
@@ -67,25 +67,19 @@ final class SchedulerProcess implements AutoCloseable {
     }
 
     SchedulerMessage read(Duration timeout, SchedulerMessage.MessageCase... expected) {
-        CompletableFuture<Boolean> late = new CompletableFuture<>();
-        var unused = late.completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(timedOut -> {
-                    if (timedOut) {
-                        closeQuietly(channel);
-                    }
-                });
+        SocketTimeout reading = new SocketTimeout(timeout, () -> closeQuietly(channel));
         SchedulerMessage message;
         try {
             message = channel.read(SchedulerMessage.parser()).orElseThrow(EOFException::new);
         } catch (IOException broken) {
-            if (late.getNow(false)) {
+            if (reading.hasExpired()) {
                 kill(process);
                 throw new SchedulerFailure("did not answer within " + Ranges.describe(timeout.toMillis())
                         + " (expected: a function that returns)");
             }
             throw new SchedulerFailure(end(process) + " during the run");
         } finally {
-            late.complete(false);
+            reading.cancel();
         }
         if (!List.of(expected).contains(message.getMessageCase())) {
             throw new SchedulerFailure("sent " + message.getMessageCase() + " (expected: " + List.of(expected) + ")");
