@@ -23,10 +23,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** One command on a {@link CommandChannel}. Once its request is complete, it goes on the stream or becomes a unary call. */
+/** Sends one command on a {@link CommandChannel}. Once its request is complete, it goes on the stream or becomes a unary call. */
 final class CommandCall<Q extends Message, R extends Message> extends ClientCall<Q, R> {
     /** Runs when a command goes on a stream, from where it may reach the server. */
     static final CallOptions.Key<Runnable> ON_STREAMED = CallOptions.Key.createWithDefault("streamed", () -> {});
+
+    /** Carries the kind of the request if the caller has classified it already. Calls through a stub do not set it. */
+    static final CallOptions.Key<RequestKind> KIND = CallOptions.Key.create("kind");
 
     private final CommandChannel channel;
     private final StreamedMethod<Q, R> streamed;
@@ -90,10 +93,15 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
                 && (deadline == null || !deadline.isExpired())
                 && requested > 0
                 && request.getSerializedSize() <= CommandStreamLimits.STREAMED_REQUEST_BYTES_MAX
-                && RequestKind.of(request).repeatable();
+                && kindOf(request).repeatable();
     }
 
-    /** Its stream broke. A unary call finds out why, or gets the outcome. */
+    private RequestKind kindOf(Q message) {
+        RequestKind known = options.getOption(KIND);
+        return known != null ? known : RequestKind.of(message);
+    }
+
+    /** Repeats the command after its stream broke. A unary call finds out why, or gets the outcome. */
     void repeat() {
         startUnary(true);
     }
@@ -156,7 +164,7 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
         return own == null || (inherited != null && inherited.isBefore(own)) ? inherited : own;
     }
 
-    /** As the stream sends it. */
+    /** Returns the command as the stream sends it. */
     StreamedCommand command(long sequence) {
         options.getOption(ON_STREAMED).run();
         Deadline deadline = deadline();
@@ -168,12 +176,15 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
                 .build();
     }
 
-    void answered(StreamedResult result, Metadata replyHeaders) {
+    /** Ends the call with its result. The listener gets a copy of the headers, which all results of a message share. */
+    void answered(StreamedResult result, Metadata sharedHeaders) {
         if (result.hasError()) {
             StatusRuntimeException refusal = ErrorDetails.toGrpc(result.getError());
             close(() -> listener.onClose(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers())));
             return;
         }
+        Metadata replyHeaders = new Metadata();
+        replyHeaders.merge(sharedHeaders);
         close(() -> {
             Status status = Status.OK;
             try {

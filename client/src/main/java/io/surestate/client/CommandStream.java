@@ -25,9 +25,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One stream of commands to one server. A message takes all commands that wait when the network thread gets to it. Thread-safe. */
+/** Carries commands to one server on one stream. A message takes all commands that wait when the network thread gets to it. Thread-safe. */
 final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
-    /** For the field tag and length of a command. */
+    /** The field tag and the length of a command take at most this much. */
     private static final int FRAMING_BYTES = 4;
 
     private enum State {
@@ -46,7 +46,7 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     private List<StreamedCommand> unsent = new ArrayList<>();
     private State state = State.OPENING;
     private long sequence;
-    /** When the next check for commands that are past their deadlines is due. */
+    /** Holds when the next check for commands that are past their deadlines is due. */
     private @Nullable Deadline nextExpiry;
 
     private CommandStream(
@@ -55,7 +55,7 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         this.loop = loop;
     }
 
-    /** @param loop has one thread, the only one that writes to the stream */
+    /** Opens a stream. The loop must have one thread, which is the only one that writes to the stream. */
     static CommandStream open(Channel channel, Metadata headers, ScheduledExecutorService loop) {
         // The stream outlives the call that opens it.
         Context previous = Context.ROOT.attach();
@@ -75,12 +75,12 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return stream;
     }
 
-    /** Whether a new stream might work where this one failed. */
+    /** Returns whether a new stream might work where this one failed. */
     synchronized boolean isBroken() {
         return state == State.BROKEN;
     }
 
-    /** False if the stream takes no commands now. */
+    /** Queues the command, or returns false if the stream takes no commands now. */
     synchronized boolean offer(CommandCall<?, ?> command) {
         if (state != State.OPEN || (unsent.isEmpty() && !onLoop(0, this::send))) {
             return false;
@@ -156,10 +156,11 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     @Override
     public void onMessage(StreamCommandsResponse response) {
         accepted();
+        Metadata headers = headersOf(response);
         for (StreamedResult result : response.getResultsList()) {
             CommandCall<?, ?> command = take(result.getSequence());
             if (command != null) {
-                command.answered(result, headersOf(response));
+                command.answered(result, headers);
             }
         }
     }
@@ -196,8 +197,8 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return left;
     }
 
-    /** False once the client is closed. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the work.
+    /** Schedules the work, or returns false once the client is closed. */
+    @SuppressWarnings("FutureReturnValueIgnored") // No caller waits for the work.
     private boolean onLoop(long afterNanos, Runnable work) {
         try {
             if (afterNanos == 0) {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A unary call with retries. Used by the calling thread only.
+ * Makes a unary call with retries. Only the calling thread uses it.
  *
  * <p>One attempt gets only a part of the time, so that a frozen server cannot use it up. An attempt whose request never
  * left this process cannot have taken effect; every other that ended without a response may have.
@@ -37,21 +37,21 @@ final class UnaryCall<Q, R> {
     private final RequestKind kind;
     private final Retries retries;
     private final long attemptMillisMax;
-    /** Servers that did not respond to their last attempt. */
+    /** Holds the servers that did not respond to their last attempt. */
     private final Set<Endpoint> silent = new LinkedHashSet<>();
 
-    /** Callbacks of the attempts, which the calling thread runs. */
+    /** Holds the callbacks of the attempts, which the calling thread runs. */
     private final BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
-    /** Oldest first. */
+    /** Holds the attempts in flight, the oldest first. */
     private final List<Attempt<Q, R>> running = new ArrayList<>();
 
     private final Metadata headers;
     private long hedgeNanos;
     private int failedHedges;
     private boolean mayHaveTakenEffect;
-    /** The last error returned by a server. */
+    /** Holds the last error that a server returned. */
     private Optional<ErrorDetail> reported = Optional.empty();
-    /** The last transport error other than a timeout. */
+    /** Holds the last transport error other than a timeout. */
     private Optional<Unanswered> seen = Optional.empty();
 
     private record Unanswered(Endpoint server, ErrorDetail detail) {}
@@ -87,7 +87,8 @@ final class UnaryCall<Q, R> {
         long millis = Math.max(1, Math.min(retries.millisLeft(), attemptMillisMax));
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                .withExecutor(callbacks::add);
+                .withExecutor(callbacks::add)
+                .withOption(CommandCall.KIND, kind);
         Attempt<Q, R> attempt = new Attempt<>(endpoint, client.channel(endpoint), method, options);
         running.add(attempt);
         attempt.start(request, headers);
@@ -170,7 +171,7 @@ final class UnaryCall<Q, R> {
         start(client.endpoints().current());
     }
 
-    /** Whether every server would answer so. A mutation that did not reach the log may have been refused because of its own first copy. */
+    /** Returns whether every server would answer so. A mutation that did not reach the log may have been refused because of its own first copy. */
     private boolean isVerdict(ErrorDetail detail) {
         return kind.mutation() ? detail.getRevision() > 0 : detail.getCode() == ErrorCode.ERROR_CODE_NOT_FOUND;
     }
@@ -214,7 +215,7 @@ final class UnaryCall<Q, R> {
     private SurestateException failure(ErrorDetail detail, Endpoint last, StatusRuntimeException cause) {
         boolean unknown = detail.getOutcomeUnknown()
                 || (mayHaveTakenEffect && !(kind.repeatable() && ErrorDetails.settlesRequest(detail)));
-        // Prefer a server's error over a transport error, and either over a timeout.
+        // A server's error is preferred to a transport error, and either to a timeout.
         boolean bare = silent.contains(last);
         boolean earlier = bare && detail.getRetryable();
         Optional<ErrorDetail> answered = reported.filter(any -> earlier);
