@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console's overview, queue, tenants, nodes and pools, and its actions, in Chromium on 16 simulated nodes. */
+/** Tests the console's overview, queue, tenants, nodes and pools, and its actions, in Chromium on 16 simulated nodes. */
 @Tag("http")
 @Timeout(300)
 class ConsoleOperationsTest {
@@ -141,7 +141,7 @@ class ConsoleOperationsTest {
     }
 
     @Test
-    void aServiceLeadsToTheJobsOfItsReplicas() {
+    void aServiceLeadsToTheJobsOfItsReplicasAndItsMessagesStayText() {
         api.post("/v1/resources:apply", """
         {'resources': [{'service': {'name': 'chat', 'stopDelay': '0s',
           'template': {'command': ['serve'], 'ports': ['http'], 'env': {'FAKE_RUN_MILLIS': '3600000'}}}}]}""").json(200);
@@ -153,6 +153,7 @@ class ConsoleOperationsTest {
             api.post("/v1/jobs/chat-1:cancel", "{}").json(200);
             browser.follow("Services");
             browser.awaitText("main", "chat-2 chat default 1 Ready fake-");
+            assertMessagesOfServicesStayText();
         } finally {
             api.post("/v1/resources:delete", "{'resources': [{'kind': 'service', 'name': 'chat'}]}")
                     .json(200);
@@ -162,6 +163,28 @@ class ConsoleOperationsTest {
                         .json(200)
                         .get("jobs")
                         .isEmpty());
+    }
+
+    /** These messages can quote a user's program. Simulated nodes run none, so the page gets the markup added to the server's answer. */
+    private static void assertMessagesOfServicesStayText() {
+        browser.run("""
+                const markup = arguments[0];
+                const real = fetch;
+                window.fetch = async (url, options) => {
+                  const response = await real(url, options);
+                  if (!String(url).includes('kinds=service')) return response;
+                  const body = await response.json();
+                  for (const { service: { status } } of body.resources ?? []) {
+                    status.message = `waits ${markup}`;
+                    status.lastFailure = `failed ${markup}`;
+                    for (const replica of status.replicas ?? []) replica.message = `probed ${markup}`;
+                  }
+                  return new Response(JSON.stringify(body), { status: response.status, headers: response.headers });
+                };""", MARKUP);
+        browser.awaitText("main", "waits " + MARKUP, "failed " + MARKUP, "probed " + MARKUP);
+        assertThat(browser.run("return document.querySelectorAll('main img').length")
+                        .asInt())
+                .isZero();
     }
 
     @Test
