@@ -8,6 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class SchedulerProcessTest {
     @Test
+    void aProgramThatExitsWithoutConnectingEndsTheRun() {
+        assertThatThrownBy(() -> SchedulerProcess.start("exit 3"))
+                .isInstanceOf(SchedulerFailure.class)
+                .hasMessageContaining("exited with code 3 without connecting");
+    }
+
+    @Test
     void aProgramThatHangsEndsTheRun() {
         String hangs =
                 "perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new($ENV{SURESTATE_SIMULATOR}); kill STOP => $$'";
