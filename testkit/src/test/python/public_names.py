@@ -5,6 +5,7 @@ import sys
 import typing
 from collections.abc import Iterator
 
+import scheduler_names
 import surestate
 
 # Attributes that a constructor sets are found on an instance.
@@ -45,6 +46,7 @@ def lines(required) -> Iterator[str]:
         for method, function in inspect.getmembers(value, inspect.isfunction):
             if method == "__init__" or not method.startswith("_"):
                 yield from parameters(f"{name}.{method}", function, required)
+    yield from scheduler_names.lines(required)
 
 
 print("\n".join(lines(sys.argv[1:] == ["required"])))

@@ -63,7 +63,9 @@ class RecordedCoverageTest {
             jobs.put(job.getUid(), job);
             JobState to = JobState.of(job);
             if (JobState.of(before) != to) {
-                boolean mirrors = before.getStatus().hasArray() || JobGates.isRemote(before);
+                // A finished array mirrors nothing: it is requeued like any other job.
+                boolean mirrors = (before.getStatus().hasArray() || JobGates.isRemote(before))
+                        && !JobTransition.REQUEUE_FINISHED.from().contains(JobState.of(before));
                 stateChanges.add(describe(JobState.of(before), to, mirrors && MIRRORED.contains(to)));
                 if (deleted.size() == 1) {
                     deletions.add(deleted.iterator().next() + " makes a job " + to);

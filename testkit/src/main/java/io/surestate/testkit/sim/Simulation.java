@@ -1,12 +1,14 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.statemachine.CommittedEntry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
- * One run of a whole cluster under faults: servers, agents, a client. While things go wrong every invariant is checked after
+ * Runs a whole cluster once under faults: servers, agents, a client. While things go wrong every invariant is checked after
  * every event; then everything heals and must come to an end. The same settings give the same run, event by event. Not thread-safe.
  */
 public final class Simulation {
@@ -19,7 +21,7 @@ public final class Simulation {
     private final Faults faults;
 
     /**
-     * Statistics of one run.
+     * A report holds the statistics of one run.
      *
      * @param traceHash equal for equal runs
      * @param events that happened
@@ -48,14 +50,24 @@ public final class Simulation {
      * @throws SimulationFailure with the seed, what is wrong, and the last events
      */
     public static Report run(SimSettings settings, Path directory) {
+        return new Simulation(settings, directory).runAndClose();
+    }
+
+    /** Runs it as {@link #run(SimSettings, Path)} does, and returns the entries that were committed. */
+    static List<CommittedEntry> committedLog(SimSettings settings, Path directory) {
         Simulation simulation = new Simulation(settings, directory);
+        return LongStream.rangeClosed(1, simulation.runAndClose().revisions())
+                .mapToObj(simulation.world.oracle()::entry)
+                .toList();
+    }
+
+    private Report runAndClose() {
         try {
-            return simulation.run();
+            return run();
         } catch (AssertionError | RuntimeException wrong) {
-            throw new SimulationFailure(
-                    simulation.describe(wrong), simulation.world.events().tail(), wrong);
+            throw new SimulationFailure(describe(wrong), world.events().tail(), wrong);
         } finally {
-            simulation.world.servers().forEach(SimServer::closeStore);
+            world.servers().forEach(SimServer::closeStore);
         }
     }
 

@@ -15,25 +15,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What Java programs can call of a package: a line for each class, supertype, constructor, method and field. */
+/** Lists what Java programs can call: a line for each class, supertype, constructor, method and field. */
 final class JavaOffer {
     private JavaOffer() {}
 
-    /** Everything public in the package of {@code member}, and what subclasses can reach. */
-    static Offer beside(Class<?> member) {
-        return of(PackageClasses.beside(member));
-    }
-
+    /** Lists everything public of these types, and what subclasses can reach. */
     static Offer of(List<Class<?>> types) {
         Offer offer = new Offer();
         types.stream().filter(JavaOffer::isReachable).forEach(type -> type(type, offer));
         return offer;
     }
 
-    /** What a program must have that implements a type of the package. */
-    static Offer requirementsBeside(Class<?> member) {
+    /** Lists what a program must have that implements one of these types. */
+    static Offer requirementsOf(List<Class<?>> types) {
         Offer offer = new Offer();
-        PackageClasses.beside(member).stream()
+        types.stream()
                 .filter(type -> isReachable(type) && isImplementable(type))
                 .forEach(type -> {
                     offer.add(type.getName() + ":");

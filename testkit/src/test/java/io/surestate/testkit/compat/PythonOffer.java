@@ -8,7 +8,7 @@ import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.util.List;
 
-/** The Python package, as Python itself inspects it: a line for each name, key, parameter and default. */
+/** Lists the Python package as Python itself inspects it: a line for each name, key, parameter and default. */
 final class PythonOffer {
     private PythonOffer() {}
 
@@ -16,7 +16,7 @@ final class PythonOffer {
         return inspect("all");
     }
 
-    /** What callers must pass. */
+    /** Lists what callers must pass. */
     static Offer requirements() throws IOException, InterruptedException {
         return inspect("required");
     }

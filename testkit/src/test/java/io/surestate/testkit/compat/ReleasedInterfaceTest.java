@@ -5,13 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.surestate.agent.AgentConfig;
 import io.surestate.agent.AgentMain;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DeviceListing;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeDescription;
 import io.surestate.api.v1.Plan;
 import io.surestate.cli.Ssctl;
 import io.surestate.cli.job.submit.JobSubmit;
+import io.surestate.cli.login.LoginConfig;
+import io.surestate.cli.login.LoginMain;
 import io.surestate.client.ClusterClient;
+import io.surestate.client.scheduler.Scheduler;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.server.ServerMain;
 import io.surestate.server.config.ServerConfig;
@@ -24,9 +28,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -50,7 +56,7 @@ class ReleasedInterfaceTest {
     @TempDir
     private Path directory;
 
-    /** With devices of every maker whose libraries read variables, one of which measures its power. */
+    /** The node has devices of every maker whose libraries read variables, one of which measures its power. */
     private static void startNode(ProcessCluster cluster) {
         Path plugin = cluster.layout().directory().resolve("devices");
         try {
@@ -66,7 +72,8 @@ class ReleasedInterfaceTest {
             throw new UncheckedIOException(cannotWrite);
         }
         assertThat(plugin.toFile().setExecutable(true)).isTrue();
-        cluster.startAgentWithPlugin(NODE, plugin);
+        cluster.addAgentConfig(NODE, "discovery: {plugins: [\"" + plugin + "\"]}");
+        cluster.startAgent(NODE, "0", "512Mi");
     }
 
     private static void keeps(String list, Offer offer) {
@@ -94,6 +101,16 @@ class ReleasedInterfaceTest {
                 .getCommandSpec();
     }
 
+    private static List<Class<?>> clientClasses() {
+        return Stream.of(ClusterClient.class, Scheduler.class)
+                .flatMap(member -> PackageClasses.beside(member).stream())
+                .toList();
+    }
+
+    private static CommandSpec loginService() {
+        return CommandSpec.forAnnotatedObject(LoginMain.class);
+    }
+
     @Test
     void keepsMessagesAndServices() {
         keeps("grpc", ProtobufOffer.beside(Job.class));
@@ -112,7 +129,7 @@ class ReleasedInterfaceTest {
 
     @Test
     void keepsTheJavaClient() {
-        keeps("client", JavaOffer.beside(ClusterClient.class));
+        keeps("client", JavaOffer.of(clientClasses()));
     }
 
     @Test
@@ -121,12 +138,13 @@ class ReleasedInterfaceTest {
         CommandOffer.add("ssctl", ssctl(), offer);
         CommandOffer.add("surestated", CommandSpec.forAnnotatedObject(ServerMain.class), offer);
         CommandOffer.add("surestate-agent", CommandSpec.forAnnotatedObject(AgentMain.class), offer);
+        CommandOffer.add("surestate-login", loginService(), offer);
         CommandOffer.add("#SURESTATE", JobSubmit.scriptOptions(), offer);
         keeps("commands", offer);
     }
 
     @Test
-    void keepsOptionsOfSlurmCommands() throws IOException {
+    void keepsOptionsOfSlurmCommands() {
         keeps("slurm-options", SlurmOffer.all(LISTS.read("slurm-options")));
     }
 
@@ -143,10 +161,11 @@ class ReleasedInterfaceTest {
 
     @Test
     void asksCallersForNothingNew() throws IOException {
-        Offer offer = JavaOffer.requirementsBeside(ClusterClient.class);
+        Offer offer = JavaOffer.requirementsOf(clientClasses());
         CommandOffer.addRequirements("ssctl", ssctl(), offer);
         CommandOffer.addRequirements("surestated", CommandSpec.forAnnotatedObject(ServerMain.class), offer);
         CommandOffer.addRequirements("surestate-agent", CommandSpec.forAnnotatedObject(AgentMain.class), offer);
+        CommandOffer.addRequirements("surestate-login", loginService(), offer);
         CommandOffer.addRequirements("#SURESTATE", JobSubmit.scriptOptions(), offer);
         new OpenApiOffer().addRequirements(offer);
         requiresNothingNew("requirements", offer);
@@ -169,6 +188,7 @@ class ReleasedInterfaceTest {
         FileKeyOffer.add("plan", Plan.getDescriptor(), offer);
         FileKeyOffer.add("nodes", NodeDescription.getDescriptor(), offer);
         FileKeyOffer.add("plug-in output", DeviceListing.getDescriptor(), offer);
+        FileKeyOffer.add("object", ConfigResource.getDescriptor(), offer);
         keeps("manifest-keys", offer);
     }
 
@@ -185,6 +205,10 @@ class ReleasedInterfaceTest {
                 clusterId: c
                 servers: ["host:2"]
                 dataDir: /data
+                """, offer);
+        FileKeyOffer.addConfiguration("surestate-login.yaml", LoginConfig.class, """
+                servers: ["host:2"]
+                tls: {ca: /ca.pem, cert: /login.pem, key: /login.key}
                 """, offer);
         keeps("config-keys", offer);
     }
@@ -244,6 +268,12 @@ class ReleasedInterfaceTest {
         JsonOffer.add("simulate --live", server, "--job " + file, offer);
         JsonOffer.add("simulate --live", server, "--without " + NODE, offer);
         keeps("json-live", offer);
+    }
+
+    @Test
+    void keepsVariablesOfBatchScripts() {
+        String server = CLUSTER.layout().endpoint(0).toString();
+        keeps("batch-variables", TaskOffer.ofBatchScript(server, directory));
     }
 
     @Test

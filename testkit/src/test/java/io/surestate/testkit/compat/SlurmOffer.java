@@ -1,33 +1,41 @@
 package io.surestate.testkit.compat;
 
-import io.surestate.testkit.example.Repository;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The options of Slurm's commands. They parse their own arguments, so each candidate is tried. */
+/** Lists the options of Slurm's commands. They parse their own arguments, so each candidate is tried. */
 final class SlurmOffer {
-    private static final List<String> COMMANDS =
-            List.of("sacct", "sbatch", "scancel", "scontrol", "sinfo", "squeue", "srun");
-    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z-]+|-[a-zA-Z]\\b)");
+    private static final List<String> COMMANDS = List.of(
+            "sacct",
+            "sacctmgr",
+            "salloc",
+            "sbatch",
+            "scancel",
+            "scontrol",
+            "seff",
+            "sinfo",
+            "squeue",
+            "srun",
+            "sshare",
+            "sstat");
+    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z0-9-]+|-[a-zA-Z]\\b)");
     private static final String UNKNOWN = "--no-such-option";
-    /** Never contacted: parsing fails first. */
+    /** It is never contacted, because parsing fails first. */
     private static final String SERVER = "127.0.0.1:1";
 
     private SlurmOffer() {}
 
-    /** Tries the options that the manual, the help or the released list names. */
-    static Offer all(Set<String> released) throws IOException {
-        String manual = Files.readString(Repository.file("docs/use/slurm.md"));
+    /** Tries the options that the help, the usage line or the released list names. */
+    static Offer all(Set<String> released) {
         Offer offer = new Offer();
         for (String command : COMMANDS) {
             String help = CommandOutput.of(SERVER, "slurm", command, "--help").out();
+            String usage = CommandOutput.of(SERVER, "slurm", command, "--usage").out();
             Set<String> candidates = new TreeSet<>();
-            OPTION.matcher(manual + "\n" + help)
+            OPTION.matcher(usage + "\n" + help)
                     .results()
                     .map(MatchResult::group)
                     .forEach(candidates::add);

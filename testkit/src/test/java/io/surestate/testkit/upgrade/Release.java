@@ -12,12 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The releases whose data and calls every later version supports. Their programs are built from their commits. */
+/** Every later version supports the data and calls of these releases. Their programs are built from their commits. */
 public enum Release {
     V0_1_0("0.1.0", "210beaf", 1),
     V0_2_0("0.2.0", "010e0aa4", 7),
     V0_3_0("0.3.0", "dce28165", 8),
-    V0_4_0("0.4.0", "b5331580", 9);
+    V0_4_0("0.4.0", "b5331580", 9),
+    V0_5_0("0.5.0", "b87cb98b", 10);
 
     /** Outside {@code target}, the builds survive a fresh clone. */
     private static final Path BUILDS = Path.of(System.getenv().getOrDefault("SURESTATE_RELEASES", "target/released"))
@@ -45,13 +46,18 @@ public enum Release {
         return featureLevel >= level;
     }
 
-    /** The archive that {@link ReleasedDataWriter} made with its programs. */
+    /** {@link ReleasedDataWriter} made this archive with the programs of the release. */
     Path data() {
         return Repository.file("testkit/src/test/resources/released/data-" + version + ".tar.gz");
     }
 
-    /** Class path of its programs. Built once and kept; the test is skipped where the commit is not at hand. */
-    public synchronized String classPath() throws IOException, InterruptedException {
+    /** Returns the class path of its programs. */
+    public String classPath() throws IOException, InterruptedException {
+        return installation().resolve("lib") + "/*";
+    }
+
+    /** Returns its installable directory, which is built once and kept. The test is skipped where the commit is not at hand. */
+    public synchronized Path installation() throws IOException, InterruptedException {
         Path directory = Files.createDirectories(BUILDS).resolve(commit);
         // Test classes run in several processes, of which one builds. Closing the channel releases the lock.
         try (FileChannel lock = FileChannel.open(BUILDS.resolve(commit + ".lock"), CREATE, WRITE)) {
@@ -61,7 +67,7 @@ public enum Release {
                 Files.createFile(directory.resolve("built"));
             }
         }
-        return directory.resolve("dist/target/surestate/lib") + "/*";
+        return directory.resolve("dist/target/surestate");
     }
 
     private void build(Path directory) throws IOException, InterruptedException {

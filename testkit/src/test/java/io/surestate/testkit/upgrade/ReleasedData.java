@@ -12,6 +12,7 @@ import io.surestate.testkit.cluster.ClusterLayout.Timing;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,11 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The contents of a release's data archive, in a directory: a server, an agent, and what {@code ssctl} printed about them. */
+/** A directory holds the contents of a release's data archive: a server, an agent, and what {@code ssctl} printed about them. */
 record ReleasedData(Release release, Path directory) {
     static final String AGENT = "n1";
 
-    /** A held job that prints its secret with a script from its upload. */
+    /** This held job prints its secret with a script from its upload. */
     static final String UPLOAD_JOB = "uploaded";
 
     /** The log knows where its server is, so it must be there again: on a loopback address that nothing else uses. */
@@ -31,18 +32,18 @@ record ReleasedData(Release release, Path directory) {
 
     private static final String PEER_ADDRESS = "127.17.30.2";
 
-    private static final List<String> ADMIN_KINDS = List.of("attestation", "token");
+    private static final List<String> ADMIN_KINDS = List.of("attestation", "token", "access", "user");
 
     ClusterLayout layout() {
         return layout(directory, ADDRESS);
     }
 
-    /** The same server with authentication, under a new certificate authority. */
+    /** Describes the same server with authentication, under a new certificate authority. */
     ClusterLayout securedLayout() {
         return layout().secured(new AuthConfig(null, null, null, null, null, false));
     }
 
-    /** A peer region, which runs only while the data is written. */
+    /** The peer region runs only while the data is written. */
     ClusterLayout peerLayout() {
         return layout(directory.resolve("peer"), PEER_ADDRESS);
     }
@@ -57,13 +58,22 @@ record ReleasedData(Release release, Path directory) {
                 "64Ki");
     }
 
-    /** The variables with which {@code ssctl} may do everything. */
+    /** With these variables, {@code ssctl} may do everything. */
     static Map<String, String> adminEnvironment(ClusterLayout layout) {
+        return environment(layout, "CN=admin,O=admin");
+    }
+
+    /** With these variables, {@code ssctl} acts as a member who has private objects. */
+    static Map<String, String> memberEnvironment(ClusterLayout layout) {
+        return environment(layout, "CN=alice,OU=speech,O=member");
+    }
+
+    private static Map<String, String> environment(ClusterLayout layout, String subject) {
         String server = layout.endpoint(0).toString();
         if (layout.security().isEmpty()) {
             return Map.of("SSCTL_SERVER", server);
         }
-        TlsFiles files = layout.pki().issue("CN=admin,O=admin", TestPki.valid());
+        TlsFiles files = layout.pki().issue(subject, TestPki.valid());
         return Map.of(
                 "SSCTL_SERVER", server,
                 "SSCTL_CA", files.ca().toString(),
@@ -75,7 +85,7 @@ record ReleasedData(Release release, Path directory) {
         return release.hasLevel(FeatureLevels.RESOURCE_KINDS);
     }
 
-    /** The resource kinds that the data has objects of, and that {@code ssctl get} shows without authentication. */
+    /** The data has objects of these resource kinds, which {@code ssctl get} shows without authentication. */
     List<String> kinds() {
         return kindsOfRelease().filter(kind -> !ADMIN_KINDS.contains(kind)).toList();
     }
@@ -88,20 +98,31 @@ record ReleasedData(Release release, Path directory) {
         return release.hasLevel(FeatureLevels.STORED_DELIVERIES);
     }
 
-    /** Every kind that the release knows. Its data must have an object of each. */
+    boolean hasMembers() {
+        return release.hasLevel(FeatureLevels.MEMBERS);
+    }
+
+    /** The data must have an object of every kind that the release knows. */
     private Stream<String> kindsOfRelease() {
         return ResourceKinds.ALL.stream()
                 .filter(kind -> hasResources() && release.hasLevel(kind.level()))
                 .map(ResourceKind::name);
     }
 
-    /** The other kinds that it has objects of. */
+    /** Only an admin reads the objects of these kinds. */
     List<String> adminKinds() {
         return kindsOfRelease().filter(ADMIN_KINDS::contains).toList();
     }
 
-    /** Commands that print the same before and after an upgrade. */
-    List<String> lists() {
+    /** These commands print the same for the member before and after an upgrade. */
+    List<String> memberLists() {
+        return hasMembers()
+                ? List.of("secret list", "job get private", "job events private", "get service own")
+                : List.of();
+    }
+
+    /** These commands print the same before and after an upgrade. */
+    List<String> lists() throws IOException {
         List<String> lists = new ArrayList<>(List.of(
                 "job list --all",
                 "job events failed",
@@ -114,6 +135,10 @@ record ReleasedData(Release release, Path directory) {
         if (release.hasLevel(FeatureLevels.TENANTS)) {
             lists.addAll(List.of("tenant list", "reservation list", "job get sweep"));
         }
+        if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
+            lists.add("job get " + Files.readString(jobWithSteps()));
+            lists.addAll(List.of("job get classed", "job get again", "job events again"));
+        }
         return lists;
     }
 
@@ -121,9 +146,14 @@ record ReleasedData(Release release, Path directory) {
         return directory.resolve("expected").resolve(command.replace(' ', '-') + ".json");
     }
 
-    /** Holds a revision and the digest at it. */
+    /** This file holds a revision and the digest at it. */
     Path digest() {
         return directory.resolve("expected/digest");
+    }
+
+    /** This file holds the number of the batch job that has records of steps. */
+    Path jobWithSteps() {
+        return directory.resolve("expected/job-with-steps");
     }
 
     Path backup() {

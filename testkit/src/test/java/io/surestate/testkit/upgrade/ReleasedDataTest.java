@@ -25,15 +25,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data directories of a server and an agent, as the programs of each release left them when they were killed, are opened whole. */
+@ExtendWith(ReleasedAddressLock.class)
 class ReleasedDataTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = ReleasedData.AGENT;
@@ -51,14 +54,22 @@ class ReleasedDataTest {
     }
 
     private String ssctl(String... arguments) {
-        CommandOutput done = CommandOutput.of(ReleasedData.adminEnvironment(layout), arguments);
+        return ssctl(ReleasedData.adminEnvironment(layout), arguments);
+    }
+
+    private static String ssctl(Map<String, String> environment, String... arguments) {
+        CommandOutput done = CommandOutput.of(environment, arguments);
         assertThat(done.code()).as(done.err()).isZero();
         return done.out();
     }
 
     private void assertPrintsAsBefore(String command) throws IOException {
+        assertPrintsAsBefore(ReleasedData.adminEnvironment(layout), command);
+    }
+
+    private void assertPrintsAsBefore(Map<String, String> environment, String command) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        String now = ssctl((command + " -o json").split(" ", -1));
+        String now = ssctl(environment, (command + " -o json").split(" ", -1));
         assertThat(JsonPart.missing(json.readTree(data.expected(command).toFile()), json.readTree(now)))
                 .as(command)
                 .isEmpty();
@@ -121,6 +132,8 @@ class ReleasedDataTest {
             String[] digest = Files.readString(data.digest()).split(" ", -1);
             assertThat(Digests.of(layout, 0, Long.parseLong(digest[0])).getDigest())
                     .isEqualTo(digest[1]);
+            // A job shows what was learned from history, which a leader reads in the background.
+            await().atMost(SOON).until(() -> Files.readString(cluster.log("s1")).contains("Predictors trained"));
             for (String command : data.lists()) {
                 assertPrintsAsBefore(command);
             }
@@ -175,6 +188,9 @@ class ReleasedDataTest {
             for (String kind : data.adminKinds()) {
                 assertHasObjectsAsBefore(kind);
             }
+            for (String command : data.memberLists()) {
+                assertPrintsAsBefore(ReleasedData.memberEnvironment(layout), command);
+            }
         }
     }
 
@@ -188,7 +204,7 @@ class ReleasedDataTest {
         }
     }
 
-    /** The first attempt of a task that was killed, with its machine or alone. */
+    /** The first attempt is over once its task is known to be killed, with its machine or alone. */
     private static boolean isOver(JobStatus status) {
         return status.getAttempt() > 1 || status.getPhase() == JobPhase.JOB_PHASE_FAILED;
     }

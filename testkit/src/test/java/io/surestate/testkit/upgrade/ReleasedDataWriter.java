@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the data of {@link ReleasedDataTest} with the programs of a release:
- * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_4_0}.
+ * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_5_0}.
  */
+@ExtendWith(ReleasedAddressLock.class)
 class ReleasedDataWriter {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = ReleasedData.AGENT;
@@ -67,6 +69,9 @@ class ReleasedDataWriter {
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 1);
             ssctl("job", "run", "--name", "prints", "--", "echo", "hello");
             awaitPhase(api, "prints", JobPhase.JOB_PHASE_SUCCEEDED);
+            if (release.hasLevel(FeatureLevels.STEP_RECORDS)) {
+                runSteps(data);
+            }
             ssctl("job", "run", "--name", "runs", "--", "sleep", "3600");
             awaitPhase(api, "runs", JobPhase.JOB_PHASE_RUNNING);
             cluster.startFakeNodes("fake", "3x8");
@@ -77,6 +82,9 @@ class ReleasedDataWriter {
             fill(api);
             if (release.hasLevel(FeatureLevels.TENANTS)) {
                 fillQueue(api);
+                if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
+                    fillClasses(api);
+                }
                 ssctl("backup", data.backup().toString());
             }
             await().atMost(SOON).until(this::hasSnapshot);
@@ -105,7 +113,7 @@ class ReleasedDataWriter {
         }
     }
 
-    /** One of each kind of thing that is stored. */
+    /** Stores one thing of each kind. */
     private void fill(Api api) throws IOException {
         ssctl("units", "set", "FAKE-GPU", "--fp16", "989", "--class", "training");
         ssctl("countables", "set", "licenses/ansys", "20");
@@ -125,7 +133,7 @@ class ReleasedDataWriter {
         ssctl("node", "cordon", node.getName(), "--reason", "fan noise");
     }
 
-    /** On simulated nodes: each task takes all devices of one. */
+    /** Each task takes all devices of a simulated node. */
     private void run(String job, int count, String environment, String... more) throws IOException {
         List<String> command = new ArrayList<>(List.of("job", "run", "--name", job, "--gpus", "8", "--count"));
         command.addAll(List.of(Integer.toString(count), "-e", environment));
@@ -142,7 +150,7 @@ class ReleasedDataWriter {
                 .toString();
     }
 
-    /** What a release with tenants stores besides. */
+    /** Stores what a release with tenants has besides. */
     private void fillQueue(Api api) throws IOException {
         ssctl("tenant create research --weight 3 --guaranteed gpu=8".split(" ", -1));
         ssctl("tenant create vision --parent research --max gpu=48,cpu=512".split(" ", -1));
@@ -153,6 +161,52 @@ class ReleasedDataWriter {
         Path script =
                 Files.writeString(directory.resolve("script.sh"), "#!/bin/sh\n#SBATCH -J script -t 5 --hold\ntrue\n");
         ssctl("slurm", "sbatch", "--export=NONE", "--chdir=/", script.toString());
+    }
+
+    /** The ended job keeps the records of a step that succeeded and of one that failed. */
+    private void runSteps(ReleasedData data) throws IOException, InterruptedException {
+        Files.createSymbolicLink(directory.resolve("release"), data.release().installation());
+        Path script = Files.writeString(directory.resolve("steps.sh"), """
+                #!/bin/sh
+                #SBATCH --mem=512M --export=NONE
+                export SSCTL_RESIDENT=0 PATH=$PWD/release/slurm:$PATH
+                srun -J first true && ! srun false
+                """);
+        String number = ssctl("slurm", "sbatch", "--parsable", "--wait", script.toString())
+                .strip();
+        Files.writeString(data.jobWithSteps(), number);
+        assertThat(ssctl("job", "get", number, "-o", "json")).contains("\"first\"");
+    }
+
+    /** Stores what a release with job classes has besides. */
+    private void fillClasses(Api api) throws IOException {
+        Path objects = Files.writeString(directory.resolve("classes.yaml"), """
+                jobclass: {name: batch, default: true, defaultMemoryPerCpu: 256Mi, preemptedBy: [debug]}
+                ---
+                jobclass: {name: debug, nodes: ["fake-[00000-00002]"], maxTimeLimit: 30m, maxJob: {nodes: 2}, priority: 100}
+                ---
+                jobclass: {name: high, qos: true, allow: {tenants: [default]}, perUser: {devices: {gpu: 32}, submittedJobs: 20}}
+                ---
+                queuesettings: {halfLife: 3d, userFairShare: true, strictSlurm: true, limitExternalSchedulers: true}
+                """);
+        ssctl("apply", "-f", objects.toString());
+        Path job = Files.writeString(directory.resolve("classed.yaml"), """
+                name: classed
+                class: debug
+                qos: high
+                timeLimit: 30m
+                minTimeLimit: 10m
+                savesState: {}
+                stall: {timeout: 10m, pattern: "step [0-9]+"}
+                dependencies: {after: [watched+30], afterOk: [gang], any: true, keepPending: true}
+                command: train
+                """);
+        ssctl("job", "submit", "-f", job.toString());
+        ssctl("job", "update", "sweep", "--max-running", "2");
+        ssctl("job", "cancel", "sweep_2");
+        run("again", 1, "FAKE_RUN_MILLIS=0", "--wait");
+        ssctl("job", "requeue", "again", "--finished");
+        awaitPhase(api, "again", JobPhase.JOB_PHASE_SUCCEEDED);
     }
 
     private String ssctl(String... arguments) throws IOException {

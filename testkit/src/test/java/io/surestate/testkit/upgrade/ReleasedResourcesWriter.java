@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** The part of {@link ReleasedDataWriter} that stores an object of each resource kind, and an upload. */
+/** This part of {@link ReleasedDataWriter} stores an object of each resource kind, and an upload. */
 record ReleasedResourcesWriter(ReleasedData data, String classPath) {
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -47,6 +47,9 @@ record ReleasedResourcesWriter(ReleasedData data, String classPath) {
                             policy.getMeasurements(0),
                             policy.getRoots().indent(4),
                             policy.getCollateral(0).indent(4)));
+            if (data.hasMembers()) {
+                new ReleasedMembersWriter(data, classPath).write(layout);
+            }
             for (String kind : data.adminKinds()) {
                 Files.writeString(data.expected("get " + kind), admin.run("get", kind, "-o", "json"));
             }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** From the programs of each release to those of this version, one after another, while clients submit jobs and a task runs. */
+/** The programs of each release are replaced by those of this version, one after another, while clients submit jobs and a task runs. */
 class RollingUpgradeTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = "n1";
@@ -82,6 +82,9 @@ class RollingUpgradeTest {
                     }
                     if (release.hasLevel(FeatureLevels.SERVICES)) {
                         changeServicesAndConsumables(layout, "s" + step);
+                    }
+                    if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
+                        changeClassesAndMembers(layout, "c" + step);
                     }
                     Digests.awaitEqual(layout);
                 }
@@ -144,6 +147,21 @@ class RollingUpgradeTest {
         assertExitCodes(layout, name, codes);
     }
 
+    private void changeClassesAndMembers(ClusterLayout layout, String name) throws IOException {
+        Path file = Files.writeString(directory.resolve(name + ".yaml"), """
+                jobclass: {name: NAME, qos: true, perUser: {submittedJobs: 1}}
+                ---
+                tenant: {name: NAME, members: {groups: [NAME]}}
+                """.replace("NAME", name));
+        Map<String, Integer> codes = new LinkedHashMap<>();
+        codes.put("apply -f " + file, 0);
+        codes.put("job run --name NAME --qos NAME --hold -- true", 0);
+        codes.put("job run --name NAME-more --qos NAME --hold -- true", 1);
+        codes.put("job cancel NAME", 0);
+        codes.put("job requeue NAME --finished", 0);
+        assertExitCodes(layout, name, codes);
+    }
+
     private static void assertExitCodes(ClusterLayout layout, String name, Map<String, Integer> codes) {
         String servers = layout.endpoints().stream().map(Object::toString).collect(Collectors.joining(","));
         codes.forEach((line, code) -> {
@@ -159,7 +177,7 @@ class RollingUpgradeTest {
         cluster.restartServer(server);
     }
 
-    /** At the first entry of the new level, which an idle cluster does not write by itself. */
+    /** It stops at the first entry of the new level, which an idle cluster does not write by itself. */
     private static void assertReleasedServerStops(ProcessCluster cluster, String released, Api api) throws Exception {
         cluster.stopServer(0);
         cluster.useClassPath("s1", released);
@@ -187,7 +205,7 @@ class RollingUpgradeTest {
                 .getFeatureLevel();
     }
 
-    /** By a leader that knows no levels or not this one, or because another server does not support it. */
+    /** The leader refuses because it knows no levels or not this one, or because another server does not support it. */
     private static void assertRaiseRefused(Api api) {
         assertThatThrownBy(() -> raise(api))
                 .isInstanceOfSatisfying(
