@@ -27,6 +27,8 @@
     <module>client</module>
     <module>server</module>
     <module>node-agent</module>
+    <module>command</module>
+    <module>slurm</module>
     <module>cli</module>
     <module>testkit</module>
     <module>bench</module>

@@ -20,6 +20,16 @@
     </dependency>
     <dependency>
       <groupId>io.surestate</groupId>
+      <artifactId>surestate-command</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.surestate</groupId>
+      <artifactId>surestate-slurm</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.surestate</groupId>
       <artifactId>surestate-daemon</artifactId>
       <version>${project.version}</version>
     </dependency>

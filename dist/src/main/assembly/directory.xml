@@ -63,6 +63,10 @@
       <source>../LICENSE</source>
     </file>
     <file>
+      <source>../cli/src/main/resources/io/surestate/cli/resident/command-table</source>
+      <outputDirectory>lib</outputDirectory>
+    </file>
+    <file>
       <source>../node-agent/src/main/resources/io/surestate/agent/watchdog/keeper.pl</source>
     </file>
     <file>

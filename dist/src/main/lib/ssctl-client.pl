@@ -1,5 +1,5 @@
 # Passes a command line of ssctl to the host's command service or to the user's resident process, or else runs it in a new JVM.
-# Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR ARGUMENT...
+# Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR PLACE ARGUMENT..., where the place is that of the command in command-table
 # The frames are described in io.surestate.cli.resident.Frames. Needs only perl-base.
 use strict;
 
@@ -14,7 +14,7 @@ my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
 # More than any short command reads.
 my $INPUT_BYTES_MAX = 2 << 20;
 
-my ($launcher, $jar, @arguments) = @ARGV;
+my ($launcher, $jar, $place, @arguments) = @ARGV;
 
 # The launcher set this to keep Perl from warning of a locale that is not installed.
 my $badlang = delete $ENV{SURESTATE_CALLER_BADLANG};
@@ -341,8 +341,9 @@ sub exec_launcher {
 }
 
 binmode $_ for *STDIN, *STDOUT, *STDERR;
-if ($< == $> && -e '/proc/self/ns/net' && !preloads_networking() && run_on(\&connect_to_service) ne 'own') {
+# The service is asked for every command, since it also prints help and the version. A resident process is started only if needed.
+if ($< == $> && -e '/proc/self/ns/net' && !preloads_networking() && run_on(\&connect_to_service) ne 'own' && $place ne 'own') {
     require($launcher =~ s{/bin/[^/]*\z}{/lib/ssctl-resident.pl}r);
-    run_in_resident_process($launcher, $jar, @arguments);
+    run_in_resident_process($launcher, $jar);
 }
 run_in_new_jvm();

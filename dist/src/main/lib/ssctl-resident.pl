@@ -1,28 +1,16 @@
-# The part of ssctl-client.pl that finds or starts the user's resident process.
+# Is the part of ssctl-client.pl that finds or starts the user's resident process.
 use strict;
 
 my ($LOCK_EX, $BACKLOG) = (2, 4096);
-# For each user, and again for each job. Further commands run in JVMs of their own.
+# Each user may have so many, and each job again. Further commands run in JVMs of their own.
 my $PROCESSES_MAX = 4;
 # A process may exit just as a command arrives.
 my $ATTEMPTS = 3;
 my $OPTIONS = '-Xms16m -Xmx256m -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0';
-# As in io.surestate.cli.resident.ResidentCommands. No process is started for other commands.
-my $COMMANDS = join '|', qw(cancel get ps queue run status usage whoami),
-    (map { "job $_" } qw(cancel events explain get hold list release requeue run signal submit top update wait)),
-    (map { "node $_" } qw(get list)),
-    (map { "slurm $_" } qw(sacct sacctmgr sbatch scancel scontrol seff sinfo squeue srun sshare sstat));
 
 my $job = $ENV{SURESTATE_JOB_UID} // $ENV{SLURM_JOB_ID};
 
-sub is_served {
-    my @words = @_;
-    splice @words, 0, $words[0] =~ /=|\A--plaintext\z/ ? 1 : 2 while @words && $words[0] =~ /\A-/;
-    return 0 if "@words[0, 1]" eq 'slurm srun' && (defined $job || grep { $_ eq '--pty' } @words);
-    return "@words[0, 1] " =~ /\A(?:$COMMANDS) /;
-}
-
-# What a process inherits and cannot shed. Callers that differ in it share no process. They may differ in their mount
+# Returns what a process inherits and cannot shed. Callers that differ in it share no process. They may differ in their mount
 # namespaces, because a command reads its files through its client, and in their login sessions.
 sub context {
     my ($jar) = @_;
@@ -31,13 +19,13 @@ sub context {
         (map { readlink "/proc/self/ns/$_" } qw(net pid user)),
         contents('/proc/self/status') =~ /^((?:Uid|Gid|Groups|CapEff|NoNewPrivs|Seccomp\w*|Cpus_allowed):.*)/mg,
         contents('/proc/self/limits') =~ /^Max (?:cpu time|file size|data size|processes|open files|address space) +\S+ +(\S+)/mg,
-        # The nice value and the scheduling policy.
+        # These are the nice value and the scheduling policy.
         (split ' ', contents('/proc/self/stat') =~ s/.*\)//sr)[16, 38],
         contents('/proc/self/cgroup') =~ s/session-\w+\.scope//gr,
         map { contents("/proc/self/$_") } qw(attr/current oom_score_adj);
 }
 
-# FNV-1a, since perl-base has no digests.
+# This is FNV-1a, since perl-base has no digests.
 sub hash {
     my ($text) = @_;
     use integer;
@@ -116,8 +104,7 @@ sub connect_to_resident {
 
 # Returns if the command needs a JVM of its own.
 sub run_in_resident_process {
-    my ($launcher, $jar, @arguments) = @_;
-    return if !is_served(@arguments);
+    my ($launcher, $jar) = @_;
     my $directory = socket_directory() or return;
     my $prefix = substr hash($job // ''), -8;
     my $path = "$directory/$prefix-" . hash(context($jar));

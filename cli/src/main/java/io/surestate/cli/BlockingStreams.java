@@ -1,5 +1,6 @@
 package io.surestate.cli;
 
+import io.surestate.command.Caller;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;

@@ -16,9 +16,6 @@ import io.surestate.cli.cluster.ServerRemove;
 import io.surestate.cli.cluster.Status;
 import io.surestate.cli.cluster.Unfreeze;
 import io.surestate.cli.completion.Completion;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Login;
-import io.surestate.cli.connect.Logout;
 import io.surestate.cli.consumables.ConsumablesList;
 import io.surestate.cli.consumables.ConsumablesRemove;
 import io.surestate.cli.consumables.ConsumablesSet;
@@ -51,7 +48,6 @@ import io.surestate.cli.ledger.HoldRelease;
 import io.surestate.cli.ledger.LedgerHistory;
 import io.surestate.cli.ledger.PlanCommit;
 import io.surestate.cli.ledger.PlanHold;
-import io.surestate.cli.migrate.SlurmImport;
 import io.surestate.cli.node.NodeCordon;
 import io.surestate.cli.node.NodeDrain;
 import io.surestate.cli.node.NodeFence;
@@ -100,13 +96,19 @@ import io.surestate.cli.setup.ClusterInit;
 import io.surestate.cli.setup.ClusterRenew;
 import io.surestate.cli.setup.ClusterRotateCa;
 import io.surestate.cli.simulate.Simulate;
-import io.surestate.cli.slurm.SlurmCommand;
 import io.surestate.cli.units.UnitsList;
 import io.surestate.cli.units.UnitsRemove;
 import io.surestate.cli.units.UnitsSet;
 import io.surestate.cli.upgrade.UpgradeCheck;
 import io.surestate.cli.usage.Usage;
 import io.surestate.cli.watch.WatchChanges;
+import io.surestate.command.CliContext;
+import io.surestate.command.Version;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Login;
+import io.surestate.command.connect.Logout;
+import io.surestate.slurm.commands.SlurmCommands;
+import io.surestate.slurm.migrate.SlurmImport;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -194,7 +196,7 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put(
                 "slurm",
                 () -> new CommandGroup(
-                        "Run Slurm's commands, such as sbatch and squeue.", SlurmCommand.all(context, connection)));
+                        "Run Slurm's commands, such as sbatch and squeue.", SlurmCommands.all(context, connection)));
         commands.put(
                 "import",
                 () -> new CommandGroup(

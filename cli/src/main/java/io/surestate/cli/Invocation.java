@@ -1,5 +1,9 @@
 package io.surestate.cli;
 
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.Version;
 import java.io.BufferedOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

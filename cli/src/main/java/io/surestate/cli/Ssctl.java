@@ -1,7 +1,8 @@
 package io.surestate.cli;
 
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.slurm.SlurmCommand;
+import io.surestate.command.CliContext;
+import io.surestate.command.connect.Connection;
+import io.surestate.slurm.commands.SlurmCommands;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,11 +49,11 @@ public final class Ssctl {
             return run(
                     Stream.concat(words.stream().skip(1), Stream.of("--help")).toArray(String[]::new));
         }
-        Optional<SlurmCommand> slurm = SlurmCommand.plain(context, connection, words);
+        Optional<IntSupplier> slurm = SlurmCommands.plain(context, connection, words);
         if (slurm.isPresent()) {
             return errorHandler(Optional.of(words.get(1))).run(() -> {
                 context.caller().begin("ssctl slurm " + words.get(1));
-                return slurm.get().call();
+                return slurm.get().getAsInt();
             });
         }
         List<String> rewritten = Nouns.rewrite(words, this::takesValue);

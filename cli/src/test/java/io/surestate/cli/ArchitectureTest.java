@@ -1,5 +1,8 @@
 package io.surestate.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,11 +16,20 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.slurm.SlurmMode;
 import java.util.Set;
 
-@AnalyzeClasses(packages = "io.surestate.cli", importOptions = ImportOption.DoNotIncludeTests.class)
+/** These rules cover the three modules of ssctl. */
+@AnalyzeClasses(
+        packages = {"io.surestate.cli", "io.surestate.command", "io.surestate.slurm"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-    /** The root package holds both the command tree and what every command uses, so each of its classes counts alone. */
+    private static final String[] TRANSLATION = {
+        "io.surestate.slurm", "io.surestate.slurm.options", "io.surestate.slurm.batch"
+    };
+
+    /** The root package holds both the command tree and what runs a command for a client, so each of its classes counts alone. */
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().assignedFrom(new SliceAssignment() {
                 @Override
@@ -26,7 +38,7 @@ class ArchitectureTest {
                         return SliceIdentifier.of(
                                 type.getBaseComponentType().getName().replaceFirst("\\$.*", ""));
                     }
-                    return type.getPackageName().startsWith("io.surestate.cli.")
+                    return type.getPackageName().matches("io\\.surestate\\.(cli|command|slurm)\\b.*")
                             ? SliceIdentifier.of(type.getPackageName())
                             : SliceIdentifier.ignore();
                 }
@@ -38,6 +50,29 @@ class ArchitectureTest {
             })
             .should()
             .beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule JOB_COMMANDS_USE_ONLY_THE_TRANSLATION_OF_SLURM = noClasses()
+            .that()
+            .resideInAPackage("io.surestate.cli.*..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.surestate.slurm..").and(not(resideInAnyPackage(TRANSLATION))));
+
+    @ArchTest
+    static final ArchRule THE_TRANSLATION_IS_BELOW_THE_COMMANDS = noClasses()
+            .that()
+            .resideInAnyPackage(TRANSLATION)
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.surestate.slurm..").and(not(resideInAnyPackage(TRANSLATION))));
+
+    @ArchTest
+    static final ArchRule ONLY_SLURM_MODE_ASKS_WHICH_MODE_IS_SET = noClasses()
+            .that()
+            .resideInAPackage("io.surestate.slurm.*..")
+            .should()
+            .callMethod(QueueSettings.class, "getStrictSlurm")
+            .orShould()
+            .accessField(SlurmMode.class, "STRICT");
 
     @ArchTest
     static final ArchRule THE_CORE_IS_KNOWN_THROUGH_THE_SIMULATOR_ALONE = noClasses()

@@ -1,5 +1,6 @@
 package io.surestate.cli;
 
+import io.surestate.command.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

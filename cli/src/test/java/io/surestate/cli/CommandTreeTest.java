@@ -3,6 +3,7 @@ package io.surestate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.ConfigResources;
+import io.surestate.command.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -31,6 +31,7 @@ import io.surestate.api.v1.ReleaseAllocationsRequest;
 import io.surestate.api.v1.ReleaseAllocationsResponse;
 import io.surestate.api.v1.RequestState;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.command.ExitCode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,8 @@ package io.surestate.cli;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import io.surestate.cli.resident.ResidentCommands;
+import io.surestate.cli.resident.CommandTable;
+import io.surestate.command.CliContext;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -31,30 +32,30 @@ final class ServedClasses {
             "java\\.lang\\.Thread\\.(<init>|sleep).*",
             "java\\.lang\\.System\\.(getenv|getPropert|console|exit|in$|out$|err$).*",
             "java\\.time\\.\\w+\\.systemDefault.*",
-            "io\\.surestate\\.cli\\.ThisProcess\\..*",
+            "io\\.surestate\\.command\\.ThisProcess\\..*",
             "io\\.surestate\\.manifest\\.config\\.ConfigFile\\.read.*",
             "io\\.surestate\\.tls\\.TlsStore\\.of.*",
             "io\\.surestate\\.(tls\\.(?!TlsFiles)|client\\.).*\\(java\\.nio\\.file\\.Path.*"));
 
     /** Each is used only after {@link Caller#requireOwnProcess} or {@link Caller#requireLocal}, or is the caller. */
-    private static final Pattern BEHIND_THE_CALLER = Pattern.compile("io\\.surestate\\.cli\\.("
+    private static final Pattern BEHIND_THE_CALLER = Pattern.compile("io\\.surestate\\.("
             + String.join(
                     "|",
-                    "Caller",
-                    "connect.LocalCredentials",
-                    "connect.RegionConnection",
-                    "input.ManifestDirectory",
-                    "job.exec.RemoteCommand",
-                    "job.submit.UploadOption",
-                    "oidc.LoginStore",
-                    "slurm.InteractiveJob",
-                    "slurm.JobInspection",
-                    "slurm.LocalProcesses",
+                    "cli.job.submit.UploadOption",
+                    "command.Caller",
+                    "command.connect.LocalCredentials",
+                    "command.connect.RegionConnection",
+                    "command.exec.RemoteCommand",
+                    "command.input.ManifestDirectory",
+                    "command.oidc.LoginStore",
+                    "slurm.control.JobInspection",
+                    "slurm.control.LocalProcesses",
                     "slurm.step.InputChunks",
                     "slurm.step.InputFeed",
                     "slurm.step.JobAllocation",
                     "slurm.step.JobComponents",
-                    "slurm.step.Step")
+                    "slurm.step.Step",
+                    "slurm.submit.InteractiveJob")
             + ")(\\$.*)?");
 
     private ServedClasses() {}
@@ -67,7 +68,7 @@ final class ServedClasses {
     static Set<JavaClass> of(JavaClasses classes) {
         Deque<JavaClass> open = new ArrayDeque<>();
         CommandLine root = commands();
-        for (String command : ResidentCommands.all()) {
+        for (String command : CommandTable.served()) {
             CommandLine line = root;
             for (String word : command.split(" ", -1)) {
                 line = line.getSubcommands().get(word);

@@ -17,6 +17,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
+import io.surestate.command.ExitCode;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.whatif.WhatIf;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import io.surestate.api.v1.ListUsageRequest;
 import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.TaskState;
+import io.surestate.command.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

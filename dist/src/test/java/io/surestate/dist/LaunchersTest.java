@@ -30,6 +30,9 @@ class LaunchersTest {
                 "ssctl", "surestated", "surestate-agent", "surestate-commands", "surestate-login", "surestate-java")) {
             Files.copy(Shell.source().resolve("dist/src/main/bin/" + script), home.resolve("bin/" + script));
         }
+        Files.copy(
+                Shell.source().resolve("cli/src/main/resources/io/surestate/cli/resident/command-table"),
+                home.resolve("lib/command-table"));
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         Files.createFile(home.resolve("lib/a.jar"));
         Files.createFile(home.resolve("lib/b.jar"));
@@ -212,6 +215,40 @@ class LaunchersTest {
         assertThat(shell.run("bash -c 'module() { echo loaded; }; export -f module; sh bin/ssctl slurm sbatch'", 60)
                         .output())
                 .contains("BASH_FUNC_module", "echo loaded");
+    }
+
+    /** The client's stand-in prints the place, and then what the launcher has prepared. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', job list, service",
+        "'', --server job --plaintext --tenant=a job --timeout 1s wait x, resident",
+        "'', get -o json jobs, service",
+        "'', job logs submit, own",
+        "'', '', own",
+        "'', slurm sbatch job.sh, service environment",
+        "'', slurm srun true, resident environment TTIN",
+        "'', slurm srun --pty sh, own environment TTIN",
+        "17, slurm srun true, own environment TTIN",
+        "'', slurm scontrol requeue 17, service",
+        "17, slurm scontrol RequeueHold 17, service TERM",
+        "17, slurm scontrol show job, service"
+    })
+    void runsACommandAsTheTableSays(String job, String arguments, String expected) throws IOException {
+        Files.writeString(home.resolve("lib/ssctl-client.pl"), """
+        print join ' ', $ARGV[2], (defined $ENV{SURESTATE_CALLER_FUNCTIONS} ? 'environment' : ()),
+            grep { $SIG{$_} eq 'IGNORE' } qw(TERM TTIN);
+        """);
+        Shell shell = new Shell(home, Map.of("SLURM_JOB_ID", job, "SSCTL_RESIDENT", "1"));
+
+        assertThat(shell.run("env --default-signal sh bin/ssctl " + arguments, 60)
+                        .output())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"simulate --pool=p, 4", "simulate --workload sacct:jobs, 4", "simulate --pools, 1", "pool --pool p, 1"})
+    void optimizesOnlyLongReplays(String arguments, int compilers) {
+        assertThat(arguments("ssctl " + arguments, "")).contains("-XX:TieredStopAtLevel=" + compilers);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.agent.step.StepRuntime;
-import io.surestate.cli.slurm.batch.InputVariables;
+import io.surestate.slurm.batch.InputVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

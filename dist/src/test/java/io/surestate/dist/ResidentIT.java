@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.cli.local.FreePorts;
-import io.surestate.cli.resident.ResidentCommands;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -274,14 +273,6 @@ class ResidentIT {
         run("chmod 755 ssctl; ssctl whoami; chmod 700 ssctl");
 
         assertThat(jvms()).isEqualTo(before + 1);
-    }
-
-    @Test
-    void theClientStartsAProcessForTheCommandsThatItRuns() {
-        String listed = host.succeed("perl -e 'local $/; eval(<> =~ /my (.COMMANDS.*?;)/s ? $1 : die); print $COMMANDS'"
-                + " home/lib/ssctl-resident.pl");
-
-        assertThat(listed.split("\\|", -1)).containsExactlyInAnyOrderElementsOf(ResidentCommands.all());
     }
 
     @Test

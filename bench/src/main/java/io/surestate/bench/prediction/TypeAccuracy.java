@@ -7,7 +7,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TypeSource;
 import io.surestate.bench.harness.BenchmarkFailed;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.scheduler.classify.StatedTypes;
 import io.surestate.scheduler.classify.TypeClassifier;

@@ -13,8 +13,8 @@ import io.surestate.api.v1.Secret;
 import io.surestate.api.v1.SecretsGrpc;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.Token;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.output.Table;
+import io.surestate.command.connect.Session;
+import io.surestate.command.output.Table;
 import java.util.List;
 import java.util.stream.StreamSupport;
 

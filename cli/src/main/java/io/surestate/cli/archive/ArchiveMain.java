@@ -2,8 +2,6 @@ package io.surestate.cli.archive;
 
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
-import io.surestate.cli.Caller;
-import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import io.surestate.cli.local.FreePorts;
 import io.surestate.cli.local.Installation;
@@ -11,6 +9,8 @@ import io.surestate.cli.local.LocalCluster;
 import io.surestate.cli.local.LocalNode;
 import io.surestate.cli.local.LocalServer;
 import io.surestate.cli.local.Timeouts;
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.CountableUse;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.SetCountableRequest;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.connect.Session;
 import java.util.List;
 
 /** Reads and updates the cluster's consumable resources. */

@@ -3,8 +3,8 @@ package io.surestate.cli.dev;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.Region;
-import io.surestate.cli.connect.Session;
 import io.surestate.cli.local.LocalServer;
+import io.surestate.command.connect.Session;
 import java.util.List;
 
 /** Registers the clusters of {@code ssctl dev --regions} with each other. */

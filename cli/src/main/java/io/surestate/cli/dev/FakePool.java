@@ -6,7 +6,7 @@ import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodePower;
 import io.surestate.api.v1.NodeTemplate;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.connect.Session;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Locale;
 import java.util.stream.IntStream;

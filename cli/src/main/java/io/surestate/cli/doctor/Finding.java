@@ -1,6 +1,6 @@
 package io.surestate.cli.doctor;
 
-import io.surestate.cli.output.Resource;
+import io.surestate.command.output.Resource;
 import java.util.List;
 import java.util.Locale;
 

@@ -3,8 +3,8 @@ package io.surestate.cli.job;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeState;
-import io.surestate.cli.output.Resource;
 import io.surestate.cli.region.RoutingText;
+import io.surestate.command.output.Resource;
 import io.surestate.manifest.dialect.EnumNames;
 
 /**

@@ -4,9 +4,9 @@ import io.surestate.api.Roles;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.Table;
-import io.surestate.cli.output.TypeText;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Table;
+import io.surestate.command.output.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,8 +9,8 @@ import io.surestate.api.v1.JobArray;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Table;
 import java.util.stream.Collectors;
 
 /** Formats a job's priority, times, dependencies, array progress and annotations for {@code ssctl job get}. */

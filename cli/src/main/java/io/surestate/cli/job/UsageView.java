@@ -2,9 +2,9 @@ package io.surestate.cli.job;
 
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskUsage;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.Sizes;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Sizes;
+import io.surestate.command.output.Table;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -7,9 +7,9 @@ import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListHistoryRequest;
 import io.surestate.api.v1.NodesGrpc;
-import io.surestate.cli.CliException;
-import io.surestate.cli.connect.Session;
 import io.surestate.client.SurestateException;
+import io.surestate.command.CliException;
+import io.surestate.command.connect.Session;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

@@ -1,7 +1,7 @@
 package io.surestate.cli.ledger;
 
 import io.surestate.api.v1.Allocation;
-import io.surestate.cli.output.AllocationText;
+import io.surestate.command.output.AllocationText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.surestate.cli.ledger;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.PlacedGang;
 import io.surestate.api.v1.PlanConflict;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Table;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.List;
 

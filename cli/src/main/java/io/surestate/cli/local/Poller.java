@@ -1,10 +1,10 @@
 package io.surestate.cli.local;
 
 import io.surestate.api.v1.ErrorCategory;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.connect.Session;
 import io.surestate.client.SurestateException;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.connect.Session;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,10 +1,10 @@
 package io.surestate.cli.local;
 
-import io.surestate.cli.CliException;
 import io.surestate.cli.setup.ClusterDirectory;
 import io.surestate.cli.setup.HostSpec;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
+import io.surestate.command.CliException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.surestate.cli.login;
 
 import io.surestate.api.Roles;
 import io.surestate.api.v1.Role;
-import io.surestate.cli.ExitCode;
+import io.surestate.command.ExitCode;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.daemon.login.LoginSocket;
 import io.surestate.manifest.config.ConfigException;

@@ -6,7 +6,7 @@ import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.ShareEnforcement;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.connect.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

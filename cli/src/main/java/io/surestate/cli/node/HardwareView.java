@@ -4,10 +4,11 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.NumaNode;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.output.OutputFormat;
-import io.surestate.cli.output.Printer;
-import io.surestate.cli.output.Resource;
+import io.surestate.command.CliContext;
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.output.OutputFormat;
+import io.surestate.command.output.Printer;
+import io.surestate.command.output.Resource;
 import io.surestate.manifest.hardware.Hardware;
 import java.util.List;
 

@@ -1,12 +1,13 @@
 package io.surestate.cli.node;
 
-import io.surestate.cli.CliContext;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.RequestIdOption;
-import io.surestate.cli.output.OutputOption;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.HardwareFile;
+import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.output.OutputOption;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareFormat;
 import picocli.CommandLine.Command;

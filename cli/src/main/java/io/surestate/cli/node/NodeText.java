@@ -4,7 +4,7 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Oversubscription;
-import io.surestate.cli.output.Sizes;
+import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.ArrayList;

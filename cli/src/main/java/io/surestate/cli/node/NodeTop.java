@@ -1,13 +1,13 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.v1.NodeTelemetry;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.output.OutputOption;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.output.OutputOption;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package io.surestate.cli.node;
 
-import io.surestate.cli.CliContext;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

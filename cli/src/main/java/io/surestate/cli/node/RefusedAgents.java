@@ -3,8 +3,8 @@ package io.surestate.cli.node;
 import io.surestate.api.v1.ListRefusedAgentsRequest;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.RefusedAgent;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.output.Ages;
+import io.surestate.command.connect.Session;
+import io.surestate.command.output.Ages;
 import java.util.List;
 import java.util.Optional;
 

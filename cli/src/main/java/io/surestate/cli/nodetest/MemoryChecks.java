@@ -1,6 +1,6 @@
 package io.surestate.cli.nodetest;
 
-import io.surestate.cli.output.Sizes;
+import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.surestate.cli.nodetest;
 
 import io.surestate.api.Words;
 import io.surestate.api.v1.Job;
-import io.surestate.cli.output.Resource;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Resource;
+import io.surestate.command.output.Table;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,8 +3,8 @@ package io.surestate.cli.nodetest;
 import io.surestate.api.Words;
 import io.surestate.cli.nodetest.PairSearch.Result;
 import io.surestate.cli.nodetest.PairSearch.Run;
-import io.surestate.cli.output.Resource;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Resource;
+import io.surestate.command.output.Table;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,6 +1,6 @@
 package io.surestate.cli.nodetest;
 
-import io.surestate.cli.output.Ages;
+import io.surestate.command.output.Ages;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -6,8 +6,8 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.OutputSource;
 import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ReadOutputResponse;
-import io.surestate.cli.connect.Session;
 import io.surestate.client.AnswerStream;
+import io.surestate.command.connect.Session;
 import java.util.concurrent.TimeoutException;
 
 /** Reads the standard output of the first task of a group. */

@@ -5,10 +5,10 @@ import io.surestate.api.v1.ConstraintEffect;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.StartBasis;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.Table;
-import io.surestate.cli.output.TypeText;
 import io.surestate.cli.region.RoutingText;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Table;
+import io.surestate.command.output.TypeText;
 
 /** Formats the explanation of a job. */
 public final class ExplanationView {

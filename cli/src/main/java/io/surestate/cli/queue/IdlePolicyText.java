@@ -2,8 +2,8 @@ package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.IdlePolicy;
-import io.surestate.cli.CliException;
-import io.surestate.cli.input.Durations;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Durations;
 import io.surestate.manifest.Quantity;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

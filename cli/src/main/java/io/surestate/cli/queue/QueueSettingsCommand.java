@@ -5,23 +5,25 @@ import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetQueueSettingsRequest;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.Durations;
-import io.surestate.cli.input.RequestIdOption;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.OutputOption;
-import io.surestate.cli.output.Resource;
-import io.surestate.cli.output.Table;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Durations;
+import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.OutputOption;
+import io.surestate.command.output.Resource;
+import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
@@ -45,25 +47,28 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--user-fair-share",
             arity = "1",
+            
             paramLabel = "true|false",
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
-    private Optional<String> userFairShare = Optional.empty();
+    private Optional<Truth> userFairShare = Optional.empty();
 
     @Option(
             names = "--strict-slurm",
             arity = "1",
+            
             paramLabel = "true|false",
             description =
                     "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
-    private Optional<String> strictSlurm = Optional.empty();
+    private Optional<Truth> strictSlurm = Optional.empty();
 
     @Option(
             names = "--limit-external-schedulers",
             arity = "1",
+            
             paramLabel = "true|false",
             description =
                     "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
-    private Optional<String> limitExternalSchedulers = Optional.empty();
+    private Optional<Truth> limitExternalSchedulers = Optional.empty();
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -77,9 +82,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        Optional<Boolean> limited = limitExternalSchedulers.map(text -> truth("--limit-external-schedulers", text));
-        Optional<Boolean> fairToUsers = userFairShare.map(text -> truth("--user-fair-share", text));
-        Optional<Boolean> strict = strictSlurm.map(text -> truth("--strict-slurm", text));
+
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -91,9 +94,9 @@ public final class QueueSettingsCommand extends ClusterCommand {
         if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel.isPresent()) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
-            fairToUsers.ifPresent(changed::setUserFairShare);
-            strict.ifPresent(changed::setStrictSlurm);
-            limited.ifPresent(changed::setLimitExternalSchedulers);
+            userFairShare.map(Truth.TRUE::equals).ifPresent(changed::setUserFairShare);
+            strictSlurm.map(Truth.TRUE::equals).ifPresent(changed::setStrictSlurm);
+            limitExternalSchedulers.map(Truth.TRUE::equals).ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
                     SchedulingGrpc.getSetQueueSettingsMethod(),
@@ -119,13 +122,11 @@ public final class QueueSettingsCommand extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    /** Picocli would read an empty value, as of an unset shell variable, as false. */
-    static boolean truth(String option, String text) {
-        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-            throw CliException.usage(Names.message(option, text, "true or false"));
-        }
-        return Boolean.parseBoolean(text);
-    }
+    /** For a Boolean, picocli would read an empty value, as of an unset shell variable, as false. */
+private enum Truth {
+TRUE,
+FALSE
+}
 
     private static long millis(String option, String text) {
         long millis = Durations.of(option, text).toMillis();

@@ -4,7 +4,7 @@ import io.surestate.api.Names;
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Quota;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.manifest.Quantity;
 import java.util.HashSet;
 import java.util.Locale;

@@ -2,12 +2,12 @@ package io.surestate.cli.queue;
 
 import io.surestate.api.v1.DeleteReservationRequest;
 import io.surestate.api.v1.SchedulingGrpc;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.RequestIdOption;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.RequestIdOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -1,7 +1,7 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;

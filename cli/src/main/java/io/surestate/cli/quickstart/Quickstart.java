@@ -1,9 +1,5 @@
 package io.surestate.cli.quickstart;
 
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.Connection;
 import io.surestate.cli.local.FreePorts;
 import io.surestate.cli.local.HostResources;
 import io.surestate.cli.local.Installation;
@@ -12,6 +8,10 @@ import io.surestate.cli.local.LocalNode;
 import io.surestate.cli.local.LocalServer;
 import io.surestate.cli.local.ShutdownHook;
 import io.surestate.cli.local.Timeouts;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

@@ -5,8 +5,8 @@ import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.RegionOffer;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Table;
 
 /** What the views of a job show of the regions that it involves. Each text is empty for a job that involves none. */
 public final class RoutingText {

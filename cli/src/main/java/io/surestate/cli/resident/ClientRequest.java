@@ -1,7 +1,7 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.Account;
-import io.surestate.cli.StandardInput;
+import io.surestate.command.Account;
+import io.surestate.command.StandardInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.Caller;
-import io.surestate.cli.ExitCode;
+import io.surestate.command.Caller;
+import io.surestate.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.Caller;
+import io.surestate.command.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

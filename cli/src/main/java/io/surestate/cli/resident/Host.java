@@ -1,7 +1,7 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.Caller;
-import io.surestate.cli.input.ProcFiles;
+import io.surestate.command.Caller;
+import io.surestate.command.input.ProcFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,15 +1,15 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.Account;
-import io.surestate.cli.Caller;
-import io.surestate.cli.FileStatus;
 import io.surestate.cli.Invocation;
 import io.surestate.cli.JavaOptions;
-import io.surestate.cli.StandardInput;
 import io.surestate.cli.resident.CommandState.Elsewhere;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
+import io.surestate.command.Account;
+import io.surestate.command.Caller;
+import io.surestate.command.FileStatus;
+import io.surestate.command.StandardInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -139,11 +139,10 @@ final class RemoteCaller implements Caller {
 
     @Override
     public void begin(String command) {
-        String name = command.replaceFirst("^ssctl ", "");
-        if (ResidentCommands.staysAttached(name)) {
-            attach();
-        } else if (!ResidentCommands.isShort(name)) {
-            requireOwnProcess();
+        switch (CommandTable.placeOf(command.replaceFirst("^ssctl ", ""))) {
+            case SERVICE -> {}
+            case RESIDENT -> attach();
+            case OWN -> requireOwnProcess();
         }
     }
 

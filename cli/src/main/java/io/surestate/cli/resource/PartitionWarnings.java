@@ -7,7 +7,7 @@ import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodesGrpc;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.connect.Session;
 import java.util.ArrayList;
 import java.util.List;
 

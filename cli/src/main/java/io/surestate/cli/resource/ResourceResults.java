@@ -3,7 +3,7 @@ package io.surestate.cli.resource;
 import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.ResourceResult;
-import io.surestate.cli.output.Printer;
+import io.surestate.command.output.Printer;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.Locale;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import io.surestate.api.Roles;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Table;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.List;
 import java.util.stream.Stream;

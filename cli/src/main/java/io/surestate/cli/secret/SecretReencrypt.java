@@ -3,12 +3,12 @@ package io.surestate.cli.secret;
 import io.surestate.api.v1.ReencryptSecretsRequest;
 import io.surestate.api.v1.ReencryptSecretsResponse;
 import io.surestate.api.v1.SecretsGrpc;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
 import picocli.CommandLine.Command;
 
 /** Finishes the rotation of the key ({@code ssctl secret reencrypt}). */

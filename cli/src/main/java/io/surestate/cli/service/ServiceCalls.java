@@ -7,8 +7,8 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetResourceRequest;
 import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.Service;
-import io.surestate.cli.connect.Session;
 import io.surestate.client.SurestateException;
+import io.surestate.command.connect.Session;
 import java.util.function.UnaryOperator;
 
 /** Reads and changes one service, named as {@code NAME} or {@code TENANT/NAME}. */

@@ -1,6 +1,6 @@
 package io.surestate.cli.setup;
 
-import io.surestate.cli.CliContext;
+import io.surestate.command.CliContext;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 

@@ -2,7 +2,7 @@ package io.surestate.cli.setup;
 
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.util.stream.Stream;
 
 /**

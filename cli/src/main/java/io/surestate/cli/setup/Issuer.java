@@ -1,6 +1,6 @@
 package io.surestate.cli.setup;
 
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.tls.CertificateAuthority;
 import io.surestate.tls.Certificates;
 import io.surestate.tls.CertifiedKey;

@@ -1,6 +1,6 @@
 package io.surestate.cli.setup;
 
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.surestate.cli.setup;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
-import io.surestate.cli.input.Durations;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package io.surestate.cli.simulate;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.surestate.cli.output.Printer;
-import io.surestate.cli.output.Resource;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Printer;
+import io.surestate.command.output.Resource;
+import io.surestate.command.output.Table;
 import io.surestate.scheduler.demand.Backtest;
 import io.surestate.sim.demand.LogBacktest;
 import java.io.IOException;

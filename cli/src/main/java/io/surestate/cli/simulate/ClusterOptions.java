@@ -1,8 +1,8 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
-import io.surestate.cli.node.HardwareFile;
+import io.surestate.command.CliException;
+import io.surestate.command.input.HardwareFile;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareFormat;
 import io.surestate.sim.nodes.GangCluster;

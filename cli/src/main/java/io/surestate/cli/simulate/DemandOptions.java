@@ -1,9 +1,9 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.output.OutputFormat;
-import io.surestate.cli.output.Printer;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.output.OutputFormat;
+import io.surestate.command.output.Printer;
 import io.surestate.sim.demand.LogBacktest;
 import io.surestate.sim.trace.TraceBounds;
 import java.util.List;

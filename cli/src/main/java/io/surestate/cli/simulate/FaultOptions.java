@@ -1,9 +1,9 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Ranges;
-import io.surestate.cli.CliException;
-import io.surestate.cli.input.Durations;
-import io.surestate.cli.input.Values;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Durations;
+import io.surestate.command.input.Values;
 import io.surestate.manifest.Quantity;
 import io.surestate.sim.faults.FaultReplay;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.surestate.api.Quotas;
 import io.surestate.api.v1.DemandForecast;
 import io.surestate.api.v1.DemandQuantiles;
 import io.surestate.api.v1.GetForecastResponse;
-import io.surestate.cli.output.Ages;
+import io.surestate.command.output.Ages;
 import io.surestate.sim.report.Chart;
 import io.surestate.sim.report.Curves;
 import io.surestate.sim.report.Line;

@@ -1,6 +1,6 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.sim.Progress;
 import io.surestate.sim.openb.InflationExperiment;

@@ -1,10 +1,10 @@
 package io.surestate.cli.simulate;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.surestate.cli.output.OutputFormat;
-import io.surestate.cli.output.Printer;
-import io.surestate.cli.output.Resource;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.OutputFormat;
+import io.surestate.command.output.Printer;
+import io.surestate.command.output.Resource;
+import io.surestate.command.output.Table;
 import io.surestate.sim.openb.PolicyResult;
 import io.surestate.sim.openb.SeedRun;
 import java.io.IOException;

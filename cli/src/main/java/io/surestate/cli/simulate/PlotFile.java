@@ -1,7 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.sim.report.CurvePage;
 import io.surestate.sim.report.CurvePicture;
 import io.surestate.sim.report.Curves;

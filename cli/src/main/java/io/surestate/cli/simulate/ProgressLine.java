@@ -1,6 +1,6 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.cli.CliContext;
+import io.surestate.command.CliContext;
 import java.util.Optional;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;

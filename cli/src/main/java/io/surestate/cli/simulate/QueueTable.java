@@ -1,11 +1,11 @@
 package io.surestate.cli.simulate;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.OutputFormat;
-import io.surestate.cli.output.Printer;
-import io.surestate.cli.output.Resource;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.OutputFormat;
+import io.surestate.command.output.Printer;
+import io.surestate.command.output.Resource;
+import io.surestate.command.output.Table;
 import io.surestate.sim.batch.QueueOutcome;
 import io.surestate.sim.nodes.GangOutcome;
 import java.io.IOException;

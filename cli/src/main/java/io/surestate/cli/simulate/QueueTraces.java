@@ -1,7 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.sim.batch.SwfLogs;
 import io.surestate.sim.batch.Workload;
 import io.surestate.sim.gpujobs.GavelTrace;

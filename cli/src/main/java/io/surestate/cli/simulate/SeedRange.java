@@ -1,7 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

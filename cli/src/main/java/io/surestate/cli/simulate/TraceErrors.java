@@ -1,6 +1,6 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.sim.trace.TraceException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,7 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.whatif.JobOutcome;
 import io.surestate.sim.whatif.WhatIf;

@@ -4,7 +4,7 @@ import io.surestate.api.v1.AcceleratorModel;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.SetAcceleratorRequest;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.connect.Session;
 import java.util.List;
 
 /** Reads and updates the accelerator performance table. */

@@ -2,8 +2,8 @@ package io.surestate.cli.usage;
 
 import io.surestate.api.v1.Loss;
 import io.surestate.api.v1.LossStatement;
-import io.surestate.cli.output.LossTable;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.LossTable;
+import io.surestate.command.output.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

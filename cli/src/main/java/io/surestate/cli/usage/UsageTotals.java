@@ -2,7 +2,7 @@ package io.surestate.cli.usage;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.v1.JobUsage;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Table;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeState;
-import io.surestate.cli.output.Ages;
+import io.surestate.command.output.Ages;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

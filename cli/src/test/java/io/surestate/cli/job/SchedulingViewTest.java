@@ -3,8 +3,8 @@ package io.surestate.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.GetJobResponse;
-import io.surestate.cli.output.Ages;
-import io.surestate.cli.output.Table;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Table;
 import org.junit.jupiter.api.Test;
 
 class SchedulingViewTest {

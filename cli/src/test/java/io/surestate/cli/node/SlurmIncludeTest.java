@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Node;
+import io.surestate.command.input.HardwareFile;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HardwareFormat;

@@ -7,6 +7,7 @@ import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
+import io.surestate.command.cluster.NodeLists;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

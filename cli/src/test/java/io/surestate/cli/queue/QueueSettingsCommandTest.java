@@ -1,15 +1,19 @@
 package io.surestate.cli.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
+import io.surestate.cli.CommandRun;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueSettingsCommandTest {
-    @Test
-    void anEmptyValueIsNotFalse() {
-        assertThat(QueueSettingsCommand.truth("--x", "true")).isTrue();
-        assertThat(QueueSettingsCommand.truth("--x", "false")).isFalse();
-        assertThatThrownBy(() -> QueueSettingsCommand.truth("--x", "")).hasMessageContaining("true or false");
+    @ParameterizedTest
+    @ValueSource(strings = {"--user-fair-share", "--strict-slurm", "--limit-external-schedulers"})
+    void anEmptyValueIsNotFalse(String option) {
+        CommandRun run = CommandRun.of(Map.of(), "", "cluster", "queue", option, "");
+
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains(option, "TRUE, FALSE");
     }
 }

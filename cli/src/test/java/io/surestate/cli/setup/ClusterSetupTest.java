@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.Tokens;
 import io.surestate.cli.CommandRun;
-import io.surestate.cli.ExitCode;
+import io.surestate.command.ExitCode;
 import io.surestate.tls.Certificates;
 import io.surestate.tls.Pem;
 import java.io.IOException;

@@ -23,6 +23,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CommandRun;
 import io.surestate.cli.FakeCluster;
 import io.surestate.cli.Samples;
+import io.surestate.slurm.job.AccountingFields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,9 +2,9 @@ package io.surestate.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.cli.Caller;
-import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package io.surestate.testkit.compat;
 
-import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
+import io.surestate.command.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

@@ -3,8 +3,8 @@ package io.surestate.testkit.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Tee;
-import io.surestate.cli.CliException;
 import io.surestate.cli.job.submit.BatchScriptFuzzTarget;
+import io.surestate.command.CliException;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.surestate.cli.Caller;
-import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.JvmCluster;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.PoolPhase;
-import io.surestate.cli.ExitCode;
+import io.surestate.command.ExitCode;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.ServerAssembly;

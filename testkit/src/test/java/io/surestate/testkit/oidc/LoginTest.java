@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.Checksums;
-import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import io.surestate.cli.SsctlMain;
-import io.surestate.cli.oidc.LoginStore;
 import io.surestate.client.Endpoint;
+import io.surestate.command.CliContext;
+import io.surestate.command.oidc.LoginStore;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.access.auth.AuthConfig;

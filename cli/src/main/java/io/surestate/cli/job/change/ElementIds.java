@@ -3,8 +3,8 @@ package io.surestate.cli.job.change;
 import io.surestate.api.ElementName;
 import io.surestate.api.ElementRange;
 import io.surestate.api.IndexSet;
-import io.surestate.cli.input.RequestIdOption;
-import io.surestate.cli.input.Values;
+import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Values;
 import java.util.List;
 import java.util.Optional;
 

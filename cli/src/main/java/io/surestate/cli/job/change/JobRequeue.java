@@ -5,13 +5,16 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.UpdateJobResponse;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.RequestIdOption;
-import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.ClusterLevel;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.job.JobChangeLoop;
+import io.surestate.command.job.JobLookup;
+import io.surestate.command.job.Requeues;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Set;
@@ -56,14 +59,15 @@ public final class JobRequeue extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        ClusterQueries cluster = new ClusterQueries(session, context);
-        Requeues requeues = new Requeues(session, cluster);
+        JobLookup jobs = new JobLookup(session);
+        Requeues requeues = new Requeues(session, jobs);
         List<String> ids = ElementIds.of(job, mutation);
         if (finished) {
-            cluster.requireLevel(FeatureLevels.REQUEUE_FINISHED, "to requeue a job that has finished");
+            ClusterLevel.of(session.status().getMeta())
+                    .require(FeatureLevels.REQUEUE_FINISHED, "to requeue a job that has finished");
         }
         if (finished && ids.size() == 1 && mutation.requestId().isEmpty()) {
-            ids = cluster.find(session.tenant(), job)
+            ids = jobs.find(session.tenant(), job)
                     .map(GetJobResponse::getJob)
                     .filter(found -> found.getStatus().hasArray() && job.indexOf('_') < 0)
                     .map(requeues::idsOf)

@@ -4,16 +4,17 @@ import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.UpdateJobRequest;
 import io.surestate.api.v1.UpdateJobResponse;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.RequestIdOption;
-import io.surestate.cli.input.Times;
 import io.surestate.cli.job.submit.SchedulingOptions;
-import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.ClusterLevel;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Times;
+import io.surestate.command.job.JobChangeLoop;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -96,18 +97,20 @@ public final class JobUpdate extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        ClusterQueries cluster = new ClusterQueries(session, context);
+
         UpdateJobRequest.Builder request = UpdateJobRequest.newBuilder();
         time.map(SchedulingOptions::limitMillis).ifPresent(request::setTimeLimitMillis);
         priority.ifPresent(request::setPriority);
         JobPatch further = further();
         if (!further.equals(JobPatch.getDefaultInstance())) {
-            cluster.requireLevel(FeatureLevels.ELEMENT_CHANGES, "to change more than a time limit or priority");
+            ClusterLevel.of(session.status().getMeta())
+                    .require(FeatureLevels.ELEMENT_CHANGES, "to change more than a time limit or priority");
             request.setChanges(further);
         } else if (time.isEmpty() && priority.isEmpty()) {
             throw CliException.usage("change: missing (expected: --time, --priority or another that --help lists)");
+        } else {
+            ClusterLevel.of(session.status().getMeta()).requireJobChanges();
         }
-        cluster.requireJobChanges();
         JobChangeLoop.run(context, ElementIds.of(job, mutation), id -> {
             UpdateJobResponse reply = session.call(
                     JobsGrpc.getUpdateJobMethod(),

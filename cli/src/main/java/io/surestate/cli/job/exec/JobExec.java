@@ -1,10 +1,11 @@
 package io.surestate.cli.job.exec;
 
 import io.surestate.api.v1.ExecStart;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.CliContext;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.exec.RemoteCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,11 +1,13 @@
 package io.surestate.cli.job.follow;
 
 import io.surestate.api.v1.OutputSource;
-import io.surestate.cli.CliContext;
-import io.surestate.cli.ExitCode;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.follow.OutputFollower;
+import io.surestate.command.follow.TaskSelector;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,10 +1,11 @@
 package io.surestate.cli.job.follow;
 
-import io.surestate.cli.CliContext;
-import io.surestate.cli.connect.ClusterCommand;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.Durations;
+import io.surestate.command.CliContext;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.follow.JobWaiter;
+import io.surestate.command.input.Durations;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

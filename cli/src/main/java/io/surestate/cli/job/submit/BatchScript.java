@@ -1,11 +1,11 @@
 package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.Job;
-import io.surestate.cli.CliException;
-import io.surestate.cli.input.GeneratedName;
-import io.surestate.cli.input.Submitter;
-import io.surestate.cli.slurm.batch.CallerLimits;
-import io.surestate.cli.slurm.batch.Script;
+import io.surestate.command.CliException;
+import io.surestate.command.input.GeneratedName;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.script.CallerLimits;
+import io.surestate.command.script.Script;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,9 +1,9 @@
 package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.cli.input.ContainerValues;
-import io.surestate.cli.input.Submitter;
-import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.command.input.ContainerValues;
+import io.surestate.command.input.Submitter;
+import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;

@@ -1,11 +1,11 @@
 package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.Job;
-import io.surestate.cli.CliException;
-import io.surestate.cli.FileStatus;
-import io.surestate.cli.input.GeneratedName;
-import io.surestate.cli.input.Submitter;
-import io.surestate.cli.input.Values;
+import io.surestate.command.CliException;
+import io.surestate.command.FileStatus;
+import io.surestate.command.input.GeneratedName;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Values;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import io.surestate.manifest.kubernetes.RegistryImage;

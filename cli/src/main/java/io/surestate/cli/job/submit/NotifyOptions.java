@@ -2,8 +2,8 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NotifyOn;
-import io.surestate.cli.CliException;
-import io.surestate.cli.input.Values;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Values;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Option;

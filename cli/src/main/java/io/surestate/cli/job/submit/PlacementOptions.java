@@ -1,7 +1,7 @@
 package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;

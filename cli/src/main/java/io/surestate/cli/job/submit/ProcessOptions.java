@@ -2,10 +2,10 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.cli.input.Submitter;
-import io.surestate.cli.input.Values;
-import io.surestate.cli.output.OutputFormat;
-import io.surestate.cli.slurm.batch.ExportedEnvironment;
+import io.surestate.command.input.ClusterTokens;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Values;
+import io.surestate.command.output.OutputFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -108,8 +108,7 @@ final class ProcessOptions {
         if (!submitter.environment().containsKey(name)) {
             submitter.warn("--env " + name + ": not exported by your shell, so the tasks get an empty value");
         }
-        return ExportedEnvironment.checked(
-                "--env", name, submitter.environment().getOrDefault(name, ""), submitter);
+        return ClusterTokens.checked("--env", name, submitter.environment().getOrDefault(name, ""), submitter);
     }
 
     void applyEnvironment(TaskGroup.Builder group, Submitter submitter) {

@@ -2,7 +2,7 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.SecretRef;
-import io.surestate.cli.CliException;
+import io.surestate.command.CliException;
 import java.util.List;
 import java.util.Locale;
 

@@ -2,7 +2,7 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
-import io.surestate.cli.output.Sizes;
+import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

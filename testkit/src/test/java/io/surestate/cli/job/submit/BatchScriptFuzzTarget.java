@@ -2,11 +2,11 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
-import io.surestate.cli.input.Submitter;
-import io.surestate.cli.slurm.batch.SbatchJob;
-import io.surestate.cli.slurm.batch.SbatchOptions;
-import io.surestate.cli.slurm.batch.Script;
-import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.script.Script;
+import io.surestate.slurm.batch.SbatchJob;
+import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.options.SlurmOptions;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;

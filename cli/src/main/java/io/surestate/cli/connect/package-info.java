@@ -1,5 +1,0 @@
-/** Connection options and the session through which commands call the cluster. */
-@NullMarked
-package io.surestate.cli.connect;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads batch scripts and Slurm's options, and translates them to jobs. */
-@NullMarked
-package io.surestate.cli.slurm.batch;
-
-import org.jspecify.annotations.NullMarked;

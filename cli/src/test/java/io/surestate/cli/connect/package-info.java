@@ -1,5 +1,0 @@
-/** Tests. */
-@NullMarked
-package io.surestate.cli.connect;
-
-import org.jspecify.annotations.NullMarked;

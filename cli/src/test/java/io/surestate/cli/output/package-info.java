@@ -1,5 +1,0 @@
-/** Tests. */
-@NullMarked
-package io.surestate.cli.output;
-
-import org.jspecify.annotations.NullMarked;

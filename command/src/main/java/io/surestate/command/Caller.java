@@ -1,0 +1,117 @@
+package io.surestate.command;
+
+import io.surestate.client.ClusterClient;
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * The process that the user started. A command runs in that process, which the defaults describe, or on its behalf in the
+ * command service or a resident process. There, each method may abandon the command until it has changed something; the caller then runs it itself.
+ */
+public interface Caller {
+    Caller SELF = new Caller() {};
+
+    /** The absolute working directory. */
+    default Path directory() {
+        return ThisProcess.directory();
+    }
+
+    default Account account() {
+        return ThisProcess.account();
+    }
+
+    /** Of local times. */
+    default ZoneId zone() {
+        return ZoneId.systemDefault();
+    }
+
+    default StandardInput input() {
+        return ThisProcess.input();
+    }
+
+    /** Follows links; empty if the caller sees no such file. */
+    default Optional<FileStatus> status(Path file) {
+        return ThisProcess.status(file);
+    }
+
+    /** The first bytes of a file. {@code /proc/self} is the caller. */
+    default byte[] read(Path file, int bytesMax) throws IOException {
+        return ThisProcess.read(file, bytesMax);
+    }
+
+    /** Has the caller's process connect to a Unix socket, and returns the first bytes that it gets. */
+    default byte[] readSocket(Path socket, int bytesMax, Duration silenceMax) throws IOException {
+        return ThisProcess.readSocket(socket, bytesMax, silenceMax);
+    }
+
+    /** Whether this process may open the file itself, and then finds what the caller would. */
+    default boolean isLocal(Path file) {
+        return true;
+    }
+
+    /** Call before a file is opened without {@link #read}. */
+    default void requireLocal(Path file) {}
+
+    /** Called before a command runs, with a name such as {@code ssctl job list}. */
+    default void begin(String command) {}
+
+    /** Call before a command uses what only the caller has, such as its signals or descriptors. */
+    default void requireOwnProcess() {}
+
+    /** Call before a command that will wait for a job or follow a stream changes anything. */
+    default void attach() {}
+
+    /** Call before each request to a server. After the first one that changes something, the command cannot start over. */
+    default void beforeCall(boolean changes) {}
+
+    /** The client for a session. Its connections may be those of other commands. */
+    default ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
+        return new ClusterClient(servers, random, credentials);
+    }
+
+    /** Starts this thread when a signal ends the process, which waits for it. */
+    default void addShutdownHook(Thread hook) {
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    default void removeShutdownHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException shuttingDown) {
+            // The hook is running.
+        }
+    }
+
+    /**
+     * From now on, these signals call the handler on a thread of its own instead of ending the process.
+     *
+     * @param names such as {@code USR1}
+     */
+    default void trapSignals(List<String> names, Consumer<String> handler) {
+        names.forEach(name -> ThisProcess.trap(name, () -> handler.accept(name)));
+    }
+
+    /** A thread that ends with the command at the latest. */
+    default Thread newThread(Runnable work) {
+        Thread thread = new Thread(work, "ssctl-worker");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Returns at once if the thread is interrupted, which stays marked. */
+    default void sleep(Duration length) {
+        try {
+            Thread.sleep(length.toMillis());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.surestate.command;
+
+/** The type and the permissions of a file, as the field {@code st_mode} of stat(2) has them, and whether the caller may write to it. */
+public record FileStatus(int mode, boolean writable) {
+    private static final int TYPE = 0xF000;
+    private static final int REGULAR = 0x8000;
+    private static final int DIRECTORY = 0x4000;
+    private static final int OTHERS_READ = 4;
+
+    public boolean isRegularFile() {
+        return (mode & TYPE) == REGULAR;
+    }
+
+    public boolean isDirectory() {
+        return (mode & TYPE) == DIRECTORY;
+    }
+
+    public boolean isReadableByOthers() {
+        return (mode & OTHERS_READ) != 0;
+    }
+}

@@ -1,0 +1,51 @@
+package io.surestate.command.cluster;
+
+import io.surestate.api.v1.ListNodesRequest;
+import io.surestate.api.v1.ListNodesResponse;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.NodesGrpc;
+import io.surestate.command.connect.Session;
+import io.surestate.command.output.Resource;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Fetches all nodes with their usage. */
+public final class NodeLists {
+
+    private NodeLists() {}
+
+    /** A node and its usage. */
+    public record Entry(Node node, NodeUsage usage) {
+        public Resource resource() {
+            return new Resource(node.getName(), (writer, out) -> {
+                writer.fields(node, out);
+                out.writeFieldName("usage");
+                writer.write(usage, out);
+            });
+        }
+    }
+
+    /** Nodes as of a revision, ordered by name. */
+    public record Listed(List<Entry> nodes, long revision) {}
+
+    /** Ordered by name. */
+    public static List<Entry> all(Session session) {
+        return listed(session).nodes();
+    }
+
+    public static Listed listed(Session session) {
+        List<Entry> nodes = new ArrayList<>();
+        long revision = 0;
+        for (ListNodesResponse reply : session.pages(
+                NodesGrpc.getListNodesMethod(),
+                page -> ListNodesRequest.newBuilder().setPage(page).build(),
+                ListNodesResponse::getPage)) {
+            for (int i = 0; i < reply.getNodesCount(); i++) {
+                nodes.add(new Entry(reply.getNodes(i), reply.getUsages(i)));
+            }
+            revision = reply.getRevision();
+        }
+        return new Listed(nodes, revision);
+    }
+}

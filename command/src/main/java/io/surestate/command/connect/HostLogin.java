@@ -1,0 +1,60 @@
+package io.surestate.command.connect;
+
+import io.surestate.client.Endpoint;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.tls.TlsStore;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The identity that a command without credentials takes from its Unix login.
+ *
+ * @param trusted the only authorities whose servers may get the token
+ */
+record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> token) {
+    /**
+     * Returns nothing on a host without a login socket, or if the settings are for another cluster. Throws if the socket
+     * gives no token, unless the command may need none.
+     *
+     * @param servers those of the settings
+     * @param ca that of the settings
+     * @param unexplained gets the failure of the first socket, which may explain a later refusal
+     */
+    static Optional<HostLogin> find(
+            CliContext context, Optional<List<Endpoint>> servers, Optional<TlsStore> ca, Consumer<String> unexplained) {
+        LoginClient socket = LoginClient.of(context);
+        if (!socket.exists()) {
+            return Optional.empty();
+        }
+        LoginAnswer answer;
+        try {
+            answer = socket.ask(unexplained);
+        } catch (IOException failed) {
+            if (context.caller().account().isSystem() || ca.isPresent() || areLocalBeside(servers, "")) {
+                return Optional.empty();
+            }
+            throw failed instanceof LoginAnswer.Refusal
+                    ? CliException.refused("UNAUTHENTICATED: " + failed.getMessage())
+                    : new CliException(ExitCode.UNAVAILABLE, "UNAVAILABLE: " + failed.getMessage());
+        }
+        boolean otherCluster = ca.map(given -> Collections.disjoint(given.authorities(), answer.authorities()))
+                .orElseGet(() -> areLocalBeside(servers, answer.servers()));
+        return otherCluster
+                ? Optional.empty()
+                : Optional.of(new HostLogin(
+                        servers.orElseGet(() -> Endpoint.parseList(answer.servers())),
+                        TlsStore.trusting(answer.authorities()),
+                        new LoginToken(socket, answer, context.time(), context.pause())));
+    }
+
+    private static boolean areLocalBeside(Optional<List<Endpoint>> servers, String cluster) {
+        return servers.filter(given -> ServerSetting.isOtherLocalCluster(given, cluster))
+                .isPresent();
+    }
+}

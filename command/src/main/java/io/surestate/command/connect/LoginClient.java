@@ -1,0 +1,86 @@
+package io.surestate.command.connect;
+
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Asks the login service of this host, or the agent of this node, for the identity of the caller's account.
+ *
+ * @param paths in the order in which they are tried; none on other hosts
+ */
+public record LoginClient(Caller caller, List<Path> paths) {
+    private static final String VARIABLE = "SSCTL_LOGIN_SOCKET";
+    private static final Path SERVICE_DIRECTORY = Path.of("/run/surestate-login");
+    private static final Path AGENT = Path.of("/run/surestate-agent/login.sock");
+    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    /** The service may have to wait for the name service and for an election. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    /** The service's directory marks a login host. The agent's also exists in clusters without logins. */
+    static LoginClient of(CliContext context) {
+        Caller caller = context.caller();
+        String named = context.environment().getOrDefault(VARIABLE, "");
+        return new LoginClient(
+                caller,
+                named.isEmpty()
+                        ? Stream.concat(
+                                        caller.status(SERVICE_DIRECTORY).stream()
+                                                .map(found -> SERVICE_DIRECTORY.resolve("socket")),
+                                        caller.status(AGENT).stream().map(found -> AGENT))
+                                .toList()
+                        : List.of(Path.of(named)));
+    }
+
+    boolean exists() {
+        return !paths.isEmpty();
+    }
+
+    /** Returns the first answer, or throws the failure of the first socket, with a message for users. */
+    public LoginAnswer ask() throws IOException {
+        return ask(failure -> {});
+    }
+
+    /** As above, and reports the failure of the first socket even if another answers. */
+    public LoginAnswer ask(Consumer<String> passedOver) throws IOException {
+        try {
+            return askAt(paths.get(0));
+        } catch (IOException first) {
+            passedOver.accept(String.valueOf(first.getMessage()));
+            for (Path next : paths.subList(1, paths.size())) {
+                try {
+                    return askAt(next);
+                } catch (IOException also) {
+                    first.addSuppressed(also);
+                }
+            }
+            throw first;
+        }
+    }
+
+    private LoginAnswer askAt(Path socket) throws IOException {
+        String service = "the login service at " + socket + " ";
+        byte[] answer;
+        try {
+            answer = caller.readSocket(socket, ANSWER_BYTES_MAX, SILENCE_MAX);
+        } catch (IOException down) {
+            throw new IOException(
+                    service + "does not answer: " + down.getMessage() + " (expected: a running "
+                            + (socket.equals(AGENT) ? "surestate-agent" : "surestate-login") + "; tell an operator)",
+                    down);
+        }
+        try {
+            return LoginAnswer.parse(new String(answer, StandardCharsets.UTF_8));
+        } catch (LoginAnswer.Refusal refused) {
+            throw new LoginAnswer.Refusal(service + refused.getMessage());
+        } catch (IOException malformed) {
+            throw new IOException(service + malformed.getMessage(), malformed);
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.surestate.command.connect;
+
+import io.grpc.MethodDescriptor;
+import io.surestate.api.limits.ClientLimits;
+import io.surestate.api.v1.ClusterGrpc;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.GetStatusRequest;
+import io.surestate.api.v1.GetStatusResponse;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.PageInfo;
+import io.surestate.api.v1.PageRequest;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.WatchGrpc;
+import io.surestate.api.v1.WatchRequest;
+import io.surestate.client.AnswerStream;
+import io.surestate.client.ClusterClient;
+import io.surestate.client.ExecCall;
+import io.surestate.client.RequestIds;
+import io.surestate.client.ResumingWatch;
+import io.surestate.command.Caller;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+
+/** Makes the RPCs of one command to a cluster. Thread-safe. */
+public final class Session implements AutoCloseable {
+    /** A command that has waited this long says why. */
+    public static final Duration UNEXPLAINED_MAX = Duration.ofSeconds(5);
+
+    private static final int PAGE_SIZE = 1_000;
+
+    /** The methods that change nothing. */
+    private static final Pattern READING = Pattern.compile("(Get|List|Explain|Read|Watch)[A-Z]\\w*|WhoAmI");
+
+    private final ClusterClient client;
+    private final Duration timeout;
+    private final String tenant;
+    private final RequestIds requestIds;
+    private final Hooks hooks;
+    private final AtomicBoolean called;
+    private final AtomicBoolean explained = new AtomicBoolean();
+
+    /** @param onFirstCall may throw, to fail that call */
+    record Hooks(Caller caller, Runnable onFirstCall, Runnable onSlowCall) {}
+
+    Session(ClusterClient client, Duration timeout, String tenant, RandomGenerator random, Hooks hooks) {
+        this.hooks = hooks;
+        this.client = client;
+        this.timeout = timeout;
+        this.tenant = tenant;
+        this.requestIds = new RequestIds(random);
+        this.called = new AtomicBoolean();
+    }
+
+    private Session(Session shared, String tenant) {
+        this.hooks = shared.hooks;
+        this.client = shared.client;
+        this.timeout = shared.timeout;
+        this.tenant = tenant;
+        this.requestIds = shared.requestIds;
+        this.called = shared.called;
+    }
+
+    /** Announces a call. */
+    private ClusterClient clientFor(MethodDescriptor<?, ?> method) {
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            hooks.caller().attach();
+        }
+        hooks.caller()
+                .beforeCall(!READING.matcher(String.valueOf(method.getBareMethodName()))
+                        .matches());
+        if (!called.getAndSet(true)) {
+            hooks.onFirstCall().run();
+        }
+        return client;
+    }
+
+    /** A session for another tenant on the same connection, which ends when this one is closed. */
+    public Session inTenant(String other) {
+        return new Session(this, other);
+    }
+
+    /** As {@link ClusterClient#call}, with the session's timeout. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        return explaining(() -> clientFor(method).call(method, request, timeout), hooks.onSlowCall());
+    }
+
+    /** For a large request, which may take long on a slow link: with at least this timeout. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration atLeast) {
+        return clientFor(method).call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout);
+    }
+
+    /** Runs a blocking call. The session's first that lasts {@link #UNEXPLAINED_MAX} gets its explanation run, on another thread. */
+    public <T> T explaining(Supplier<T> call, Runnable explanation) {
+        CompletableFuture<Boolean> slow = new CompletableFuture<>();
+        var unused = slow.completeOnTimeout(true, UNEXPLAINED_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(late -> {
+                    if (late && !explained.getAndSet(true)) {
+                        explanation.run();
+                    }
+                });
+        try {
+            return call.get();
+        } finally {
+            slow.complete(false);
+        }
+    }
+
+    /**
+     * Iterates over the responses of a paginated call, fetching each page on demand.
+     *
+     * @param request builds the request for a page
+     * @param paging extracts the continuation token from a response
+     */
+    public <Q, R> Iterable<R> pages(
+            MethodDescriptor<Q, R> method, Function<PageRequest, Q> request, Function<R, PageInfo> paging) {
+        return () -> new Iterator<R>() {
+            private String token = "";
+            private boolean more = true;
+
+            @Override
+            public boolean hasNext() {
+                return more;
+            }
+
+            @Override
+            public R next() {
+                if (!more) {
+                    throw new NoSuchElementException();
+                }
+                PageRequest page = PageRequest.newBuilder()
+                        .setSize(PAGE_SIZE)
+                        .setToken(token)
+                        .build();
+                R response = call(method, request.apply(page));
+                token = paging.apply(response).getNextPageToken();
+                more = !token.isEmpty();
+                return response;
+            }
+        };
+    }
+
+    /** As {@link ClusterClient#stream}. */
+    public <Q, R> AnswerStream<R> stream(MethodDescriptor<Q, R> method, Q request) {
+        return clientFor(method).stream(method, request, timeout);
+    }
+
+    /** As {@link ClusterClient#exec}. */
+    public ExecCall exec(ExecStart start) {
+        return clientFor(JobsGrpc.getExecMethod()).exec(start, timeout);
+    }
+
+    /**
+     * Opens a watch that resumes on other servers, and throws when none serves it for {@link
+     * ClientLimits#WATCH_PATIENCE_MILLIS}.
+     */
+    public ResumingWatch watch(WatchRequest request) {
+        return new ResumingWatch(
+                clientFor(WatchGrpc.getWatchChangesMethod()),
+                request,
+                Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
+    }
+
+    /** Returns the timeout of each call. */
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /** Empty = not given. */
+    public String tenant() {
+        return tenant;
+    }
+
+    /**
+     * Creates the header of a mutation.
+     *
+     * @param requestId empty = generate one
+     */
+    public RequestHeader header(String requestId) {
+        return RequestHeader.newBuilder()
+                .setRequestId(requestId.isEmpty() ? requestIds.next() : requestId)
+                .setTenant(tenant)
+                .build();
+    }
+
+    /** The status as any server knows it, even without a quorum. */
+    public GetStatusResponse status() {
+        GetStatusRequest stale = GetStatusRequest.newBuilder()
+                .setRead(ReadOptions.newBuilder().setStale(true))
+                .build();
+        return call(ClusterGrpc.getGetStatusMethod(), stale);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

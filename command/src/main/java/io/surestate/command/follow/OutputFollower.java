@@ -1,0 +1,222 @@
+package io.surestate.command.follow;
+
+import io.surestate.api.IndexSet;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.Task;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.OutputClosedException;
+import io.surestate.command.connect.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Prints or streams the output of a job's tasks. Not thread-safe; streaming starts one thread per task. */
+public final class OutputFollower {
+    private static final int FOLLOWED_MAX = 64;
+    private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(300);
+
+    private final CliContext context;
+    private final Session session;
+    private final JobReader jobs;
+    /** What the prefix of each line begins with; empty = nothing. */
+    private final String owner;
+
+    public OutputFollower(CliContext context, Session session) {
+        this(context, session, "");
+    }
+
+    private OutputFollower(CliContext context, Session session, String owner) {
+        this.owner = owner;
+        this.context = context;
+        this.session = session;
+        this.jobs = new JobReader(context, session);
+    }
+
+    /** Prints the existing output, task by task, and that of a small array element by element. */
+    public void show(TaskSelector choice) {
+        GetJobResponse reply = jobs.get(choice.job());
+        Job job = reply.getJob();
+        IndexSet elements = IndexSet.parse(job.getSpec().getArray().getIndices());
+        if (elements.size() == 0 || elements.size() > FOLLOWED_MAX) {
+            show(choice, reply);
+            return;
+        }
+        elements.stream().forEach(index -> {
+            TaskSelector element = choice.withJob(job.getUid() + "_" + index);
+            GetJobResponse found = jobs.get(element.job());
+            if (found.getTasksCount() > 0) {
+                context.err().println("==> " + found.getJob().getName() + " <==");
+                show(element, found);
+            }
+        });
+    }
+
+    private void show(TaskSelector choice, GetJobResponse reply) {
+        List<Task> chosen = chosen(choice, reply);
+        List<Task> tasks = chosen.stream()
+                .filter(task -> choice.attempt() != 0
+                        || choice.index() >= 0
+                        || !task.getNode().isEmpty())
+                .toList();
+        for (Task task : tasks) {
+            new TaskOutput(
+                            context,
+                            session,
+                            new TaskOutput.Source(
+                                    choice, task, attempt(choice, task), false, prefix(task, tasks.size())))
+                    .copy();
+        }
+        int latest = chosen.get(0).getAttempt();
+        if (tasks.isEmpty() && latest > 1) {
+            context.err()
+                    .println("ssctl: attempt " + latest + " has not started; --attempt " + (latest - 1)
+                            + " shows the one before");
+        }
+        context.out().flush();
+    }
+
+    /** Streams until the job, or the selected attempt, ends. The elements of an array are streamed one after another. */
+    public void follow(TaskSelector choice) {
+        try (DetachNotice notice = new DetachNotice(context, session)) {
+            GetJobResponse reply = jobs.get(choice.job());
+            Job job = reply.getJob();
+            notice.observe(job);
+            if (job.getStatus().hasArray()) {
+                IndexSet.parse(job.getSpec().getArray().getIndices()).stream()
+                        .mapToObj(index -> choice.withJob(job.getUid() + "_" + index))
+                        .forEach(element -> follow(element, jobs.getPatiently(element.job())));
+            } else {
+                follow(choice, reply);
+            }
+        }
+    }
+
+    /** Streams a job of srun, which does not outlive its follower. */
+    public static void followFirstTask(CliContext context, Session session, String job) {
+        OutputFollower follower = new OutputFollower(context, session);
+        follower.follow(TaskSelector.all(job + "/main/0").parsed(), follower.jobs.get(job));
+    }
+
+    /** As {@link #followFirstTask}, for a job whose tasks each write their own output. */
+    public static void followAllTasks(CliContext context, Session session, String job) {
+        OutputFollower follower = new OutputFollower(context, session);
+        follower.follow(TaskSelector.all(job), follower.jobs.get(job));
+    }
+
+    /** Prints the output of one of several jobs, with its name before each line. With {@code follow}, streams it until the job ends. */
+    public static void copyNamed(CliContext context, Session session, GetJobResponse job, boolean follow) {
+        OutputFollower follower =
+                new OutputFollower(context, session, job.getJob().getName());
+        TaskSelector all = TaskSelector.all(job.getJob().getUid());
+        if (follow) {
+            follower.follow(all, job);
+        } else {
+            follower.show(all, job);
+        }
+    }
+
+    public static void requireFollowable(int tasks, String advice) {
+        if (tasks > FOLLOWED_MAX) {
+            throw CliException.usage(tasks + " tasks (expected: at most " + FOLLOWED_MAX + "; " + advice + ")");
+        }
+    }
+
+    private void follow(TaskSelector choice, GetJobResponse first) {
+        // By task, the first attempt that is still to be shown.
+        Map<String, Integer> next = new HashMap<>();
+        PendingReason reason = new PendingReason(context);
+        PollInterval interval = new PollInterval(POLL_INTERVAL_MAX);
+        for (GetJobResponse reply = first;
+                !Thread.currentThread().isInterrupted();
+                reply = jobs.getPatiently(choice.job())) {
+            boolean over = JobPhases.isFinished(reply.getJob());
+            int current = reply.getJob().getStatus().getAttempt();
+            // A queued element of an array has no tasks yet.
+            List<Task> tasks = reply.getTasksCount() == 0 ? List.of() : chosen(choice, reply);
+            List<TaskOutput> outputs = new ArrayList<>();
+            for (Task task : tasks) {
+                String label = task.getGroup() + "/" + task.getIndex();
+                int attempt = next.computeIfAbsent(label, unused -> attempt(choice, task));
+                boolean started =
+                        attempt == task.getAttempt() && !task.getNode().isEmpty() && (over || begun(reply));
+                if (started || attempt < task.getAttempt() || (choice.attempt() != 0 && (over || attempt < current))) {
+                    outputs.add(new TaskOutput(
+                            context,
+                            session,
+                            new TaskOutput.Source(choice, task, attempt, true, prefix(task, tasks.size()))));
+                    next.put(label, attempt + 1);
+                }
+            }
+            copyAll(outputs);
+            if (outputs.isEmpty() ? over : choice.attempt() != 0) {
+                return;
+            }
+            if (outputs.isEmpty()) {
+                reason.observe(reply);
+                context.pause().sleep(interval.next());
+            } else {
+                interval.reset();
+                reason = new PendingReason(context);
+            }
+        }
+    }
+
+    private String prefix(Task task, int tasks) {
+        return tasks == 1 ? owner : (owner.isEmpty() ? "" : owner + "/") + task.getGroup() + "/" + task.getIndex();
+    }
+
+    private static int attempt(TaskSelector choice, Task task) {
+        return choice.attempt() == 0 ? task.getAttempt() : choice.attempt();
+    }
+
+    /** A task has no output before it starts. Tasks that have not joined a running gang are not awaited. */
+    private static boolean begun(GetJobResponse reply) {
+        boolean running = reply.getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        return reply.getTasksList().stream().allMatch(task -> switch (task.getState()) {
+            case TASK_STATE_PENDING -> running;
+            case TASK_STATE_ALLOCATED, TASK_STATE_STARTING -> false;
+            default -> true;
+        });
+    }
+
+    private void copyAll(List<TaskOutput> outputs) {
+        List<CompletableFuture<Void>> copies = new ArrayList<>();
+        // The reader of a silent task would never detect the closed pipe.
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        for (TaskOutput output : outputs) {
+            copies.add(CompletableFuture.runAsync(
+                    () -> copy(output, closed),
+                    work -> context.threads().newThread(work).start()));
+        }
+        CompletableFuture<Void> all = CompletableFuture.allOf(copies.toArray(CompletableFuture[]::new));
+        try {
+            CompletableFuture.anyOf(all, closed).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            context.out().flush();
+        }
+    }
+
+    private static void copy(TaskOutput output, CompletableFuture<Void> closed) {
+        try {
+            output.copy();
+        } catch (OutputClosedException e) {
+            closed.completeExceptionally(e);
+            throw e;
+        }
+    }
+
+    private static List<Task> chosen(TaskSelector choice, GetJobResponse reply) {
+        List<Task> tasks = choice.of(reply);
+        requireFollowable(tasks.size(), "choose by JOB/GROUP/INDEX, --group or --index");
+        return tasks;
+    }
+}

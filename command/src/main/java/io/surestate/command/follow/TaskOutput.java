@@ -1,0 +1,197 @@
+package io.surestate.command.follow;
+
+import io.surestate.api.v1.ErrorCategory;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.OutputSource;
+import io.surestate.api.v1.ReadOutputRequest;
+import io.surestate.api.v1.ReadOutputResponse;
+import io.surestate.api.v1.Task;
+import io.surestate.client.AnswerStream;
+import io.surestate.client.SurestateException;
+import io.surestate.command.CliContext;
+import io.surestate.command.connect.Session;
+import io.surestate.manifest.Quantity;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/** Copies the output of a task attempt, resuming at the last offsets after a disconnect. Not thread-safe. */
+final class TaskOutput {
+    private static final Duration REOPEN = Duration.ofMillis(500);
+
+    /** About five seconds. */
+    private static final int UNEXPLAINED_FAILURES = 10;
+
+    private final CliContext context;
+    private final Session session;
+    private final Source wanted;
+    private final Cursor primary;
+    private final Cursor stderr;
+
+    /** Whether the agent sends both streams at once; older ones send only standard output. */
+    private boolean interleaved;
+
+    /** Since the last response. */
+    private int failures;
+
+    /**
+     * Identifies the output to copy.
+     *
+     * @param follow stream until the attempt ends
+     * @param prefix of each line, in brackets; empty = none
+     */
+    record Source(TaskSelector choice, Task task, int attempt, boolean follow, String prefix) {
+        String label() {
+            return task.getGroup() + "/" + task.getIndex();
+        }
+
+        boolean both() {
+            return choice.sources().size() > 1;
+        }
+    }
+
+    TaskOutput(CliContext context, Session session, Source wanted) {
+        this.context = context;
+        this.session = session;
+        this.wanted = wanted;
+        String prefix = wanted.prefix().isEmpty() ? "" : "[" + wanted.prefix() + "] ";
+        this.primary = new Cursor(wanted.choice().sources().get(0), new LineSink(context.out(), prefix));
+        this.stderr = new Cursor(OutputSource.OUTPUT_SOURCE_STDERR, new LineSink(context.err(), prefix));
+    }
+
+    void copy() {
+        if (copy(primary) && wanted.both() && !interleaved) {
+            copy(stderr);
+        }
+        primary.sink.end();
+        stderr.sink.end();
+    }
+
+    /** False if a followed attempt cannot be read to its end; following then goes on with the next. */
+    private boolean copy(Cursor cursor) {
+        boolean over = false;
+        while (true) {
+            try {
+                read(cursor);
+                return true;
+            } catch (SurestateException e) {
+                if (!wanted.follow() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (e.category() != ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {
+                    boolean absent = e.code() == ErrorCode.ERROR_CODE_NOT_FOUND
+                            || e.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE;
+                    if (!absent
+                            || wanted.choice().attempt() != 0
+                            || wanted.attempt() == wanted.task().getAttempt()) {
+                        throw e;
+                    }
+                    return false;
+                }
+                if (over) {
+                    note("the rest of attempt " + wanted.attempt() + " cannot be read: "
+                            + e.detail().getMessage());
+                    return false;
+                }
+                if (++failures == UNEXPLAINED_FAILURES) {
+                    note("waiting for its output: " + e.detail().getMessage());
+                }
+                // An attempt that ended meanwhile is read once more.
+                over = over();
+            }
+            context.pause().sleep(REOPEN);
+        }
+    }
+
+    /**
+     * A followed task that writes nothing looks the same as a request that never reached its agent, so the request is repeated, a last
+     * time once the attempt is over.
+     */
+    private void read(Cursor cursor) {
+        boolean running = wanted.follow();
+        while (true) {
+            try {
+                readStream(cursor);
+                return;
+            } catch (TimeoutException silent) {
+                if (!running) {
+                    throw StreamTimeout.noAnswer(session, "output of " + wanted.label());
+                }
+                running = !over();
+            }
+        }
+    }
+
+    private void readStream(Cursor cursor) throws TimeoutException {
+        Optional<Runnable> explanation =
+                wanted.follow() ? Optional.empty() : Optional.of(() -> note("waiting for its node to answer"));
+        try (AnswerStream<ReadOutputResponse> answers =
+                session.stream(JobsGrpc.getReadOutputMethod(), request(cursor))) {
+            boolean more = StreamTimeout.hasNext(session, answers, explanation);
+            while (more) {
+                ReadOutputResponse part = answers.next();
+                failures = 0;
+                interleaved = part.getSource() != OutputSource.OUTPUT_SOURCE_UNSPECIFIED;
+                (part.getSource() == stderr.source ? stderr : cursor).write(part);
+                more = wanted.follow() ? answers.hasNext() : StreamTimeout.hasNext(session, answers, explanation);
+            }
+        }
+    }
+
+    /** No more output can come from a superseded attempt, or from a finished job whose node is gone. */
+    private boolean over() {
+        GetJobResponse reply =
+                new JobReader(context, session).getPatiently(wanted.choice().job());
+        boolean superseded = reply.getTasksList().stream()
+                .filter(task -> task.getGroup().equals(wanted.task().getGroup())
+                        && task.getIndex() == wanted.task().getIndex())
+                .anyMatch(task -> task.getAttempt() > wanted.attempt());
+        return superseded || JobPhases.isFinished(reply.getJob());
+    }
+
+    private ReadOutputRequest request(Cursor cursor) {
+        return ReadOutputRequest.newBuilder()
+                .setTenant(session.tenant())
+                .setJob(wanted.choice().job())
+                .setGroup(wanted.task().getGroup())
+                .setIndex(wanted.task().getIndex())
+                .setAttempt(wanted.attempt())
+                .setSource(cursor.source)
+                .setOffset(cursor.offset)
+                .setInterleave(wanted.both() && cursor == primary)
+                .setStderrOffset(stderr.offset)
+                .setFollow(wanted.follow())
+                .build();
+    }
+
+    private void note(String text) {
+        context.err().println("ssctl: " + (wanted.prefix().isEmpty() ? wanted.label() : wanted.prefix()) + ": " + text);
+    }
+
+    /** How far one stream has been copied. */
+    private final class Cursor {
+        private final OutputSource source;
+        private final LineSink sink;
+        private long offset;
+
+        Cursor(OutputSource source, LineSink sink) {
+            this.source = source;
+            this.sink = sink;
+        }
+
+        void write(ReadOutputResponse part) {
+            if (part.getData().isEmpty()) {
+                return;
+            }
+            if (part.getOffset() > offset) {
+                note((offset == 0 ? "the first " : "the next ") + Quantity.formatBytes(part.getOffset() - offset)
+                        + " of standard " + (source == OutputSource.OUTPUT_SOURCE_STDERR ? "error" : "output")
+                        + " were deleted (retention.streamSize, or a full disk)");
+            }
+            sink.write(part.getData().toByteArray());
+            offset = part.getOffset() + part.getData().size();
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.surestate.command.input;
+
+import picocli.CommandLine.Option;
+
+/** The {@code --request-id} option of mutating commands. */
+public final class RequestIdOption {
+    @Option(
+            names = "--request-id",
+            paramLabel = "ID",
+            description =
+                    "Retry a request whose outcome is unknown: an id takes effect at most once. Default: a new id.")
+    private String requestId = "";
+
+    /** Empty = not given. */
+    public String requestId() {
+        return requestId;
+    }
+}

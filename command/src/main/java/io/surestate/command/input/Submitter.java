@@ -1,0 +1,53 @@
+package io.surestate.command.input;
+
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
+import java.nio.file.Path;
+import java.time.ZonedDateTime;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The circumstances of a submission.
+ *
+ * @param directory the absolute working directory
+ * @param caller has the submitting process's files
+ * @param now in the zone of local times
+ * @param warnings takes one line per warning
+ */
+public record Submitter(
+        Map<String, String> environment, Path directory, Caller caller, ZonedDateTime now, Consumer<String> warnings) {
+    /** Of this process. */
+    public Submitter(Map<String, String> environment, Path directory, ZonedDateTime now, Consumer<String> warnings) {
+        this(environment, directory, Caller.SELF, now, warnings);
+    }
+
+    /** Warnings go to standard error under the program's name. */
+    public static Submitter of(CliContext context, String program) {
+        return new Submitter(
+                context.environment(),
+                context.caller().directory(),
+                context.caller(),
+                context.time().instant().atZone(context.caller().zone()),
+                warning -> context.err().println(program + ": warning: " + warning));
+    }
+
+    public void warn(String warning) {
+        warnings.accept(warning);
+    }
+
+    public String absolute(String path) {
+        return directory.resolve(path).normalize().toString();
+    }
+
+    /** Asks the kernel, since a lookup in DNS can take seconds. */
+    public String host() {
+        return proc("sys/kernel/hostname").map(String::strip).orElse("localhost");
+    }
+
+    /** A file below {@code /proc}, such as {@code self/status}, as the submitting process sees it. */
+    public Optional<String> proc(String name) {
+        return ProcFiles.read(caller, name);
+    }
+}

@@ -1,0 +1,119 @@
+package io.surestate.command.output;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
+import com.google.protobuf.Message;
+import io.surestate.command.OutputClosedException;
+import io.surestate.command.output.Resource.Body;
+import io.surestate.manifest.dialect.Documents;
+import io.surestate.manifest.dialect.ManifestWriter;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Prints results in the requested output format. Not thread-safe. */
+public final class Printer {
+    /** One document a line, for programs that read line by line. */
+    private static final Opener JSON_LINES = text -> Documents.json(text).setPrettyPrinter(new MinimalPrettyPrinter());
+
+    private final PrintStream out;
+    private final OutputFormat format;
+
+    public Printer(PrintStream out, OutputFormat format) {
+        this.out = out;
+        this.format = format;
+    }
+
+    /**
+     * Prints one resource.
+     *
+     * @param table evaluated only for table output
+     */
+    public void one(Resource resource, Supplier<String> table) {
+        switch (format) {
+            case TABLE -> out.print(table.get());
+            case NAME -> out.println(resource.name());
+            case JSON, YAML -> document((writer, json) -> resource.body().fields(writer, json));
+        }
+    }
+
+    /**
+     * Prints resources as an object that contains one list.
+     *
+     * @param key of the list
+     */
+    public void many(String key, List<Resource> resources, Supplier<String> table) {
+        switch (format) {
+            case TABLE -> out.print(table.get());
+            case NAME -> resources.forEach(resource -> out.println(resource.name()));
+            case JSON, YAML ->
+                document((writer, json) -> {
+                    json.writeFieldName(key);
+                    list(resources, writer, json);
+                });
+        }
+    }
+
+    /** As {@link #many}, for messages that are printed without additional fields. */
+    public <M extends Message> void messages(
+            String key, List<M> messages, Function<M, String> name, Supplier<String> table) {
+        many(
+                key,
+                messages.stream()
+                        .map(message -> Resource.of(name.apply(message), message))
+                        .toList(),
+                table);
+    }
+
+    /**
+     * Prints and flushes one item of a stream, as a line or a separate document.
+     *
+     * @throws OutputClosedException if the output is closed
+     */
+    public void next(Resource resource, Supplier<String> line) {
+        switch (format) {
+            case TABLE -> out.println(line.get());
+            case NAME -> out.println(resource.name());
+            case JSON -> out.println(text(resource.body(), new StringWriter(), JSON_LINES));
+            case YAML -> out.println("---\n" + text(resource.body(), new StringWriter(), Documents::yaml));
+        }
+        if (out.checkError()) {
+            throw new OutputClosedException();
+        }
+    }
+
+    private static void list(List<Resource> resources, ManifestWriter writer, JsonGenerator json) throws IOException {
+        json.writeStartArray();
+        for (Resource resource : resources) {
+            json.writeStartObject();
+            resource.body().fields(writer, json);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void document(Body body) {
+        out.println(text(body, new StringWriter(), format == OutputFormat.JSON ? Documents::json : Documents::yaml));
+    }
+
+    /** Creates the generator for a document. */
+    private interface Opener {
+        JsonGenerator open(Writer text) throws IOException;
+    }
+
+    private static String text(Body body, StringWriter text, Opener opener) {
+        try (JsonGenerator json = opener.open(text)) {
+            json.writeStartObject();
+            body.fields(new ManifestWriter(), json);
+            json.writeEndObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return text.toString().stripTrailing();
+    }
+}

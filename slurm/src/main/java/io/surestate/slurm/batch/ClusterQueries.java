@@ -1,0 +1,222 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.AgentFeatures;
+import io.surestate.api.ConfigResources;
+import io.surestate.api.NodeAccounts;
+import io.surestate.api.Roles;
+import io.surestate.api.Text;
+import io.surestate.api.v1.AccessGrpc;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.ListResourcesRequest;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
+import io.surestate.command.cluster.ClusterLevel;
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
+import io.surestate.command.job.JobLookup;
+import io.surestate.slurm.SlurmMode;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Answers what Slurm's commands ask about one cluster: its nodes, its classes, and the names and users of its jobs. Not thread-safe. */
+public final class ClusterQueries implements SbatchJob.ClusterFacts {
+
+    private static final int ACCOUNTS_BYTES_MAX = 1 << 20;
+
+    private final Session session;
+    private final Caller caller;
+    private final JobLookup jobs;
+
+    private final String localUser;
+    /** In a node's hook, the accounts of that node. */
+    private final Optional<NodeAccounts> accounts;
+
+    private final Map<String, NodeSpec> hardware = new HashMap<>();
+    private List<NodeLists.Entry> nodeList = List.of();
+    private Identity identity = Identity.getDefaultInstance();
+
+    private @Nullable Map<String, JobClass> classes;
+    private @Nullable ClusterMeta meta;
+
+    public ClusterQueries(Session session, CliContext context) {
+        this.session = session;
+        this.caller = context.caller();
+        this.jobs = new JobLookup(session);
+        this.localUser = caller.account().userName(context.environment());
+        this.accounts = Optional.ofNullable(context.environment().get(NodeAccounts.VARIABLE))
+                .map(file -> readAccounts(context.caller(), file));
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public JobLookup jobs() {
+        return jobs;
+    }
+
+    /** Makes its lists ask why jobs wait. */
+    public ClusterQueries withWaitReasons() {
+        jobs.includeWaitReasons();
+        return this;
+    }
+
+    private static NodeAccounts readAccounts(Caller caller, String file) {
+        try {
+            return NodeAccounts.parse(Text.decode(caller.read(Path.of(file), ACCOUNTS_BYTES_MAX)));
+        } catch (IOException | IllegalArgumentException unreadable) {
+            throw Values.bad(NodeAccounts.VARIABLE, file, "the file that the node's agent has written");
+        }
+    }
+
+    public static String nameOf(Job job) {
+        return SbatchJob.annotation(job, SbatchJob.JOB_NAME)
+                .orElse(job.hasElement() ? job.getElement().getArrayName() : job.getName());
+    }
+
+    /** The job's user as Slurm's commands show it: in a hook its account on that node, and otherwise its owner. */
+    public String userOf(Job job) {
+        return accounts.flatMap(node -> node.of(job).stream().findFirst()).orElseGet(() -> ownerOf(job));
+    }
+
+    /** The principal or, without authentication, the account that called sbatch. */
+    private static String ownerOf(Job job) {
+        return isAnonymous(job)
+                ? SbatchJob.annotation(job, SbatchJob.USER).orElse(Roles.ANONYMOUS)
+                : job.getPrincipal();
+    }
+
+    private static boolean isAnonymous(Job job) {
+        return job.getPrincipal().isEmpty() || job.getPrincipal().equals(Roles.ANONYMOUS);
+    }
+
+    public boolean isMine(Job job) {
+        if (isAnonymous(job)) {
+            return ownerOf(job).equals(localUser);
+        }
+        return job.getPrincipal().equals(identity().getPrincipal());
+    }
+
+    @Override
+    public Identity identity() {
+        if (identity.getPrincipal().isEmpty()) {
+            identity = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                    .getIdentity();
+        }
+        return identity;
+    }
+
+    /** Outside of hooks, the name of the local account stands for the caller, whose principal may differ. */
+    public boolean belongsTo(Job job, String user) {
+        if (accounts.isPresent()) {
+            return accounts.get().of(job).contains(user);
+        }
+        return user.equals(localUser) ? isMine(job) : ownerOf(job).equals(user);
+    }
+
+    @Override
+    public Map<String, NodeUsage> nodes() {
+        return nodeList().stream()
+                .collect(Collectors.toMap(entry -> entry.node().getName(), NodeLists.Entry::usage));
+    }
+
+    @Override
+    public Map<String, NodeSpec> hardware() {
+        if (hardware.isEmpty()) {
+            nodeList()
+                    .forEach(entry ->
+                            hardware.put(entry.node().getName(), entry.node().getSpec()));
+        }
+        return Collections.unmodifiableMap(hardware);
+    }
+
+    private List<NodeLists.Entry> nodeList() {
+        if (nodeList.isEmpty()) {
+            nodeList = NodeLists.all(session);
+        }
+        return nodeList;
+    }
+
+    @Override
+    public int featureLevel() {
+        return meta().getFeatureLevel();
+    }
+
+    @Override
+    public SlurmMode mode() {
+        return SlurmMode.of(meta());
+    }
+
+    /** Whether the cluster or a node has this consumable resource. */
+    public boolean hasConsumable(String name) {
+        return Stream.concat(
+                        meta().getCountablesList().stream(),
+                        hardware().values().stream().flatMap(node -> node.getCountablesList().stream()))
+                .anyMatch(consumable -> consumable.getName().equals(name));
+    }
+
+    private ClusterMeta meta() {
+        if (meta == null) {
+            meta = session.status().getMeta();
+        }
+        return meta;
+    }
+
+    public ClusterLevel level() {
+        return ClusterLevel.of(meta());
+    }
+
+    @Override
+    public Set<String> pools() {
+        if (featureLevel() < FeatureLevels.NODE_POOLS) {
+            return Set.of();
+        }
+        return session
+                .call(
+                        ConfigurationGrpc.getListResourcesMethod(),
+                        ListResourcesRequest.newBuilder().addKinds("pool").build())
+                .getResourcesList()
+                .stream()
+                .map(ConfigResources::name)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<String, JobClass> classes() {
+        if (classes == null) {
+            classes = JobClassList.of(session);
+        }
+        return classes;
+    }
+
+    @Override
+    public List<String> jobsNamed(String name) {
+        return jobs.list("", false)
+                .filter(job -> !job.hasElement() && nameOf(job).equals(name) && isMine(job))
+                .map(Job::getUid)
+                .toList();
+    }
+
+    /** Whether all nodes can start a step in a container. */
+    public boolean runsContainerSteps() {
+        return nodeList().stream().allMatch(entry -> AgentFeatures.runsContainerSteps(entry.node()));
+    }
+}

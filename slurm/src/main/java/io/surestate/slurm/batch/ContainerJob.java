@@ -1,0 +1,112 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.v1.DeviceSharing;
+import io.surestate.api.v1.EnvVar;
+import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.command.input.ContainerValues;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.script.Script;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Gives the tasks of a job of sbatch or srun an image, where {@link ContainerOptions#fitTask}. A container has none of the
+ * programs that start steps, so it holds one script, or one task of an srun whose nodes cannot start steps in containers.
+ */
+public record ContainerJob(SlurmOptions options, Submitter submitter) {
+
+    private static final String IMAGE = ContainerOptions.IMAGE;
+
+    /** Arguments: the script's text, the interpreter's words as one, and the script's arguments. */
+    private static final String RUN = "f=${SURESTATE_HOSTFILE%/*/*}/.surestate-script && printf %s \"$0\" >\"$f\""
+            + " && i=$1 && shift && exec $i \"$f\" \"$@\"";
+
+    /** They describe the submitter's machine. */
+    private static final Set<String> NOT_EXPORTED = Set.of("HOME", "PATH", "TMPDIR", "SLURM_TASKS_PER_NODE");
+
+    /** The command that runs a batch script in a container, which lacks the script's file. */
+    static List<String> scriptCommand(SlurmOptions options, int nodes, Script script, List<String> arguments) {
+        if (nodes > 1) {
+            options.refuse(
+                    IMAGE, "one node, as there is no srun in a container; give it to srun in the script for more");
+        }
+        List<String> command =
+                new ArrayList<>(List.of("/bin/sh", "-c", RUN, script.text(), String.join(" ", script.interpreter())));
+        command.addAll(arguments);
+        return command;
+    }
+
+    /** The script runs in one container. */
+    void applyToScript(TaskGroup.Builder group, Script script, List<String> arguments) {
+        apply(group, scriptCommand(options, group.getCount(), script, arguments));
+    }
+
+    /** Each of srun's tasks runs the command in a container of its own, with an equal part of its node's share. */
+    void applyToTasks(TaskGroup.Builder group, int tasks, List<String> command) {
+        int perNode = tasks / group.getCount();
+        Resources.Builder resources = group.getResourcesBuilder();
+        boolean even = tasks % group.getCount() == 0
+                && resources.getDevicesList().stream().allMatch(device -> device.getCount() % perNode == 0);
+        if (!even || (perNode > 1 && group.getExclusive())) {
+            options.refuse(
+                    IMAGE,
+                    "as many tasks on each node, as many GPUs for each task, and one task per node with --exclusive");
+        }
+        resources
+                .setCpuMillicores(resources.getCpuMillicores() / perNode)
+                .setMemoryBytes(resources.getMemoryBytes() / perNode);
+        resources.getDevicesBuilderList().forEach(device -> device.setCount(device.getCount() / perNode));
+        resources.getCountablesBuilderList().forEach(one -> one.setAmount((one.getAmount() + perNode - 1) / perNode));
+        if (perNode > 1) {
+            // Slurm shows each task all GPUs of its node, unless they are requested per task.
+            boolean all = !options.has("gpus-per-task")
+                    && resources.getDevicesList().stream()
+                            .allMatch(device -> device.getPartition().isEmpty());
+            group.setDeviceSharing(all ? DeviceSharing.DEVICE_SHARING_ALL : DeviceSharing.DEVICE_SHARING_PEER);
+            group.getTopologyBuilder().setSpread("node").setMaxPerDomain(perNode);
+            group.getTopologyBuilder().setSliceTasks(group.getTopology().getSliceTasks() * perNode);
+        }
+        if (tasks > 1 && !options.has("pty") && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
+            // Containers have no PMI server.
+            Map<String, String> guard = SingletonGuard.variables(0);
+            group.getEnvList().forEach(exported -> guard.remove(exported.getName()));
+            guard.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+            if (options.has("mpi")) {
+                submitter.warn("--mpi: tasks in containers cannot use MPI, and fail in MPI_Init");
+            }
+        }
+        apply(group.setCount(tasks).setLeader(false), command);
+    }
+
+    private void apply(TaskGroup.Builder group, List<String> command) {
+        Stream.of("input", "signal").forEach(name -> options.refuse(name, "none with --" + IMAGE));
+        List<EnvVar> env = group.getEnvList().stream()
+                .filter(variable -> !NOT_EXPORTED.contains(variable.getName()))
+                .toList();
+        group.clearCommand()
+                .addAllCommand(command)
+                .clearEnv()
+                .addAllEnv(env)
+                .setImage(ContainerValues.image("--" + IMAGE, options.get(IMAGE).orElseThrow(), submitter))
+                .setPreferImageEnv(true)
+                .setImageEntrypoint(options.has("container-entrypoint"))
+                .setImageWorkingDir(true);
+        // --chdir names a directory of the nodes, in which the output files lie.
+        if (!group.getWorkingDir().isEmpty()) {
+            group.setSubmitDir(group.getWorkingDir());
+        }
+        group.setWorkingDir(options.get("container-workdir").orElse(""));
+        options.list("container-mounts")
+                .forEach(text -> group.addMounts(ContainerValues.mount("--container-mounts", text, submitter)));
+        String home = submitter.environment().get("HOME");
+        if (options.has("container-mount-home") && home != null) {
+            group.addMountsBuilder().setSource(home);
+            group.addEnvBuilder().setName("HOME").setValue(home);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Submitter;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What {@code --partition} and {@code --qos} mean on a cluster. The servers decide whether the job may have its classes.
+ *
+ * @param jobClass the partitions to ask for, separated by commas; empty = the default
+ * @param pools the node pools that {@code --partition} names
+ * @param partitions those that the job may get
+ */
+record PartitionChoice(String jobClass, String qos, List<String> pools, List<JobClass> partitions) {
+    static PartitionChoice of(SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        boolean mayMatter = options.has("partition")
+                || options.has("qos")
+                || cluster.hardware().values().stream().anyMatch(node -> node.getJobClassesCount() > 0);
+        Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
+        List<String> named = options.list("partition");
+        if (!named.isEmpty() && cluster.mode().refusesUnknownPartition()) {
+            named.stream()
+                    .filter(name -> !name.equals("all")
+                            && !classes.containsKey(name)
+                            && !cluster.pools().contains(name))
+                    .findFirst()
+                    .ifPresent(name -> {
+                        throw CliException.refused("INVALID_ARGUMENT: "
+                                        + Names.message("--partition", name, "one that sinfo lists"))
+                                .inSlurm("invalid partition specified: " + name.replaceAll("\\p{Cc}", "?")
+                                        + ": Invalid partition name specified");
+                    });
+        }
+        if (named.contains("all") && !classes.containsKey("all")) {
+            named = List.of();
+        }
+        Set<String> known = classes.keySet().containsAll(named) ? Set.of() : cluster.pools();
+        List<String> pools = named.stream()
+                .filter(name -> known.contains(name) && !classes.containsKey(name))
+                .toList();
+        List<String> others =
+                named.stream().filter(name -> !pools.contains(name)).toList();
+        if (classes.isEmpty()) {
+            others.forEach(name -> submitter.warn("no such pool, ignored: --partition " + Names.shown(name)));
+            options.get("qos")
+                    .ifPresent(name ->
+                            submitter.warn("the cluster has no job classes, ignored: --qos " + Names.shown(name)));
+            return new PartitionChoice("", "", pools, List.of());
+        }
+        if (others.size() > 1) {
+            submitter.warn("of several partitions, the job gets the first that admits it");
+        }
+        List<JobClass> partitions = classes.values().stream()
+                .filter(one ->
+                        !one.getQos() && (others.isEmpty() ? one.getIsDefault() : others.contains(one.getName())))
+                .sorted(Comparator.comparingInt(one -> others.indexOf(one.getName())))
+                .toList();
+        return new PartitionChoice(String.join(",", others), options.get("qos").orElse(""), pools, partitions);
+    }
+
+    /** Whether the job may get this node. */
+    boolean has(NodeSpec node) {
+        return (pools.isEmpty() || pools.contains(node.getPool()))
+                && (partitions.isEmpty()
+                        || partitions.stream()
+                                .anyMatch(one -> node.getJobClassesList().contains(one.getName())));
+    }
+
+    boolean limitsNodes() {
+        return !pools.isEmpty() || !partitions.isEmpty();
+    }
+
+    /** Of several partitions, the smallest; 0 = none is stated. */
+    int minNodes() {
+        return partitions.stream()
+                .mapToInt(one -> one.getMinJob().getNodes())
+                .min()
+                .orElse(0);
+    }
+
+    /** 0 = the partition states none. */
+    long memoryPerCpu() {
+        return partitions.isEmpty() ? 0 : partitions.get(0).getDefaultMemoryPerCpuBytes();
+    }
+}

@@ -1,0 +1,405 @@
+package io.surestate.slurm.batch;
+
+import com.google.common.math.LongMath;
+import io.surestate.api.BatchSupervisor;
+import io.surestate.api.JobClasses;
+import io.surestate.api.Names;
+import io.surestate.api.NodePools;
+import io.surestate.api.SlurmAnnotations;
+import io.surestate.api.SlurmMail;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.AuthMethod;
+import io.surestate.api.v1.AutoSize;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Label;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.command.FileStatus;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Times;
+import io.surestate.command.input.Values;
+import io.surestate.command.script.CallerLimits;
+import io.surestate.command.script.CpuFrequencies;
+import io.surestate.command.script.DependencyList;
+import io.surestate.command.script.Gres;
+import io.surestate.command.script.Script;
+import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates an sbatch script to a job with one task per node. Each task runs the agent's {@code surestate-batch},
+ * which runs the script on the first node.
+ */
+public final class SbatchJob {
+    public static final String JOB_NAME = SlurmAnnotations.JOB_NAME;
+    public static final String TASKS = "slurm/ntasks";
+    public static final String COMMENT = SlurmAnnotations.COMMENT;
+    public static final String COMMAND = "slurm/command";
+    public static final String USER = JobClasses.USER_ANNOTATION;
+    /** An option that only srun sets: it sends the script's standard input. */
+    public static final String STREAMED_INPUT = "streamed-input";
+
+    /** Another such option: the script is {@link #SRUN_SCRIPT}. */
+    public static final String SRUN_JOB = "srun-job";
+
+    /** The script of a job that is one step, with the arguments of srun. */
+    public static final String SRUN_SCRIPT = "#!/bin/sh\nexec srun \"$@\"\n";
+
+    private static final long MEMORY_PER_CPU_DEFAULT = 1L << 30;
+    /** Leaves room for srun, which is a Java process. */
+    private static final long MEMORY_MIN = 256L << 20;
+
+    private final Script script;
+    private final SlurmOptions options;
+    private final Submitter submitter;
+    private final ClusterFacts cluster;
+    private @Nullable PartitionChoice choice;
+
+    /** What a translation needs to know of the cluster. */
+    public interface ClusterFacts {
+        /** The capacity of each node, by name. */
+        Map<String, NodeUsage> nodes();
+
+        /** By name. */
+        Map<String, NodeSpec> hardware();
+
+        int featureLevel();
+
+        default SlurmMode mode() {
+            return SlurmMode.DEFAULT;
+        }
+
+        /** The names of the node pools. */
+        default Set<String> pools() {
+            return Set.of();
+        }
+
+        /** The job classes by name. */
+        default Map<String, JobClass> classes() {
+            return Map.of();
+        }
+
+        /** The submitter, as the servers know it. */
+        default Identity identity() {
+            return Identity.getDefaultInstance();
+        }
+
+        /** The uids of the submitter's live jobs with this Slurm name. */
+        List<String> jobsNamed(String name);
+    }
+
+    public SbatchJob(Script script, SlurmOptions options, Submitter submitter, ClusterFacts cluster) {
+        this.script = script;
+        this.options = options;
+        this.submitter = submitter;
+        this.cluster = cluster;
+    }
+
+    public static Optional<String> annotation(Job job, String key) {
+        return job.getSpec().getAnnotationsList().stream()
+                .filter(note -> note.getKey().equals(key))
+                .map(Label::getValue)
+                .findFirst();
+    }
+
+    /** Slurm's name for the job: any text, and not unique. */
+    public String name() {
+        return options.get("job-name").orElse(script.fileName());
+    }
+
+    /** The tenant that {@code --account} chooses; empty = the default. Only a Unix login has a choice. */
+    public String tenant() {
+        Optional<String> account = options.get("account").map(Names::ofAccount);
+        if (account.isEmpty()) {
+            return "";
+        }
+        Identity caller = cluster.identity();
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_LOGIN) {
+            return account.get();
+        }
+        if (!caller.getTenant().equals(account.get())) {
+            submitter.warn("only a Unix login chooses its tenant, ignored: --account " + Names.shown(account.get()));
+        }
+        return "";
+    }
+
+    /**
+     * Builds the specification.
+     *
+     * @param arguments of the script
+     * @param variables to set besides the exported ones
+     */
+    public JobSpec spec(List<String> arguments, Map<String, String> variables) {
+        if (options.components().size() > 1) {
+            return Components.join(options.components().stream()
+                    .map(component -> new SbatchJob(script, component, submitter, cluster)
+                            .onNodes(arguments, variables)
+                            .build())
+                    .toList());
+        }
+        JobSpec.Builder spec = onNodes(arguments, variables);
+        if (!ContainerOptions.areGiven(options)) {
+            return spec.build();
+        }
+        ContainerOptions container = new ContainerOptions(options, submitter);
+        TaskGroup.Builder group = spec.getGroupsBuilder(0);
+        if (container.fitTask()) {
+            new ContainerJob(options, submitter).applyToScript(group, script, arguments);
+            return spec.build();
+        }
+        List<String> command = ContainerJob.scriptCommand(options, group.getCount(), script, arguments);
+        List<String> words = new ArrayList<>(
+                group.getCommandList().subList(0, group.getCommandList().indexOf("--") + 1));
+        words.addAll(List.of(SRUN_SCRIPT, "--ntasks=1", "--preserve-env", "--gpu-bind=none"));
+        words.addAll(container.removeForSrun());
+        words.add("--");
+        group.clearCommand().addAllCommand(words).addAllCommand(command);
+        return spec.build();
+    }
+
+    /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
+    public JobSpec containerTasks(List<String> command) {
+        JobSpec.Builder spec = onNodes(List.of(), Map.of());
+        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes(), cluster.mode())
+                .tasks();
+        new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
+        return spec.build();
+    }
+
+    private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
+        Map<String, NodeUsage> nodes = nodes();
+        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.mode());
+        JobSpec.Builder spec = scheduling()
+                .setJobClass(choice().jobClass())
+                .setQos(choice().qos())
+                .addAllPools(choice().pools())
+                .addAllPorts(PortOptions.names(options, share, cluster, submitter));
+        annotations(share)
+                .forEach(
+                        (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
+        TaskGroup.Builder group = resources(share, nodes);
+        if (options.get("exclusive")
+                .filter(with -> !with.matches("(?i)user|mcs|topo"))
+                .isPresent()) {
+            AllDevices.request(group, cluster, submitter);
+        }
+        if (options.get("exclusive").filter("topo"::equalsIgnoreCase).isPresent()) {
+            submitter.warn("--exclusive=topo gives the job whole nodes, but other jobs may use the rest of its block");
+        }
+        if (group.getCount() > 1) {
+            new Segments(options, hardwareFor(share, nodes), cluster.featureLevel(), submitter)
+                    .applyTo(group, cluster.mode());
+        }
+        files(group);
+        CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
+        Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
+        environment.putAll(RequestVariables.of(options, share, name(), cluster.mode(), submitter));
+        // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
+        environment.putIfAbsent("PERL_BADLANG", "0");
+        limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
+        environment.putAll(variables);
+        environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+        limits.ids().ifPresent(ids -> ids.addTo(group));
+        group.addAllCommand(supervisor(
+                        share,
+                        UnsetVariables.of(
+                                environment.keySet(),
+                                Stream.of(List.of(script.text()), arguments, ExportedEnvironment.items(options))
+                                        .flatMap(List::stream)
+                                        .toList()),
+                        limits))
+                .addCommand(script.text())
+                .addAllCommand(arguments);
+        return spec.addGroups(group);
+    }
+
+    private PartitionChoice choice() {
+        if (choice == null) {
+            choice = PartitionChoice.of(options, cluster, submitter);
+        }
+        return choice;
+    }
+
+    /** The nodes that the job may get. */
+    private Map<String, NodeUsage> nodes() {
+        Map<String, NodeUsage> nodes = new TreeMap<>(cluster.nodes());
+        if (choice().limitsNodes()) {
+            cluster.hardware().forEach((name, node) -> {
+                if (!choice().has(node) || !NodePools.hasHardware(node)) {
+                    nodes.remove(name);
+                }
+            });
+        }
+        return nodes;
+    }
+
+    /** Those of these nodes that are large enough. */
+    private Map<String, NodeSpec> hardwareFor(NodeShare share, Map<String, NodeUsage> nodes) {
+        Map<String, NodeSpec> hardware = new TreeMap<>(cluster.hardware());
+        hardware.keySet().removeIf(name -> !nodes.containsKey(name) || !share.fits(nodes.get(name)));
+        return hardware;
+    }
+
+    private JobSpec.Builder scheduling() {
+        JobSpec.Builder spec = JobSpec.newBuilder().setHeld(options.has("hold"));
+        options.get("type", Values::jobType).ifPresent(spec::setType);
+        options.get("time", Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
+        options.get("stop-grace", Times::graceMillis).ifPresent(spec::setStopGraceMillis);
+        RecoveryOptions.applyTo(spec, options, cluster, submitter);
+        options.get("begin", this::time).ifPresent(spec::setNotBeforeMillis);
+        options.get("deadline", this::time).ifPresent(spec::setDeadlineMillis);
+        options.get("array", Values::array).ifPresent(spec::setArray);
+        options.get("dependency", (option, text) -> DependencyList.parse(option, text, () -> cluster.jobsNamed(name())))
+                .ifPresent(spec::setDependencies);
+        options.get("nice", (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
+                .ifPresent(spec::setPriority);
+        WaitOptions.applyTo(spec, options, cluster, submitter);
+        options.get("signal", WarningSignal::parse).ifPresent(signal -> {
+            if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
+                spec.setTimeLimitSignal(signal.carrier());
+            } else {
+                submitter.warn("--signal is ignored without a --time of more than "
+                        + signal.before().toSeconds() + " seconds");
+            }
+        });
+        return spec;
+    }
+
+    private long time(String option, String text) {
+        return Times.futureMillis(option, text, submitter.now());
+    }
+
+    public static int priority(String option, String text) {
+        if (!text.matches("[-+]?[0-9]{1,10}")) {
+            throw Values.bad(option, text, "a whole number");
+        }
+        return (int) Math.max(
+                -JobLimits.PRIORITY_ABSOLUTE_MAX, Math.min(JobLimits.PRIORITY_ABSOLUTE_MAX, Long.parseLong(text)));
+    }
+
+    private Map<String, String> annotations(NodeShare share) {
+        Map<String, String> notes = new TreeMap<>(Map.of(
+                JOB_NAME,
+                name(),
+                TASKS,
+                Integer.toString(share.tasks()),
+                COMMAND,
+                submitter
+                                .caller()
+                                .status(submitter.directory().resolve(script.source()))
+                                .filter(FileStatus::isRegularFile)
+                                .isPresent()
+                        ? submitter.absolute(script.source())
+                        : "(null)"));
+        options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
+        Stream.of("mincpus", "cpus-per-task", "ntasks-per-node")
+                .forEach(name -> options.get(name).ifPresent(value -> notes.put("slurm/" + name, value)));
+        Stream.of("mem", "mem-per-cpu")
+                .forEach(name -> options.get(name, Values::bytes)
+                        .ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
+        MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
+        notes.put(USER, submitter.caller().account().userName(submitter.environment()));
+        return notes;
+    }
+
+    private TaskGroup.Builder resources(NodeShare share, Map<String, NodeUsage> nodes) {
+        boolean allMemory = Stream.of("mem", "mem-per-cpu")
+                .anyMatch(name -> options.get(name, Values::bytes).equals(Optional.of(0L)));
+        TaskGroup.Builder group = TaskGroup.newBuilder()
+                .setName("main")
+                .setCount(share.nodes())
+                .addAllImagePullSecrets(options.list("image-pull-secret"))
+                .setExclusive(allMemory || options.has("exclusive"))
+                .addAllNodeSelector(NodeSelectors.of(options, cluster.nodes().keySet()));
+        if (share.nodes() > 1) {
+            group.setLeader(true).getTopologyBuilder().setSpread("node");
+        }
+        group.getResourcesBuilder()
+                .setCpuMillicores(share.millicores())
+                .setMemoryBytes(Math.max(
+                        MEMORY_MIN,
+                        share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share, nodes.values())));
+        if (options.has("no-requeue")) {
+            keepRequest(group);
+        }
+        options.get("cpu-freq")
+                .flatMap(CpuFrequencies::ofSlurm)
+                .ifPresent(group.getResourcesBuilder()::setCpuFrequency);
+        share.gres().forEach(gres -> gres.addTo(group));
+        options.get("licenses", (option, text) -> Gres.parse(option, text.replace('@', '.')))
+                .orElse(List.of())
+                .forEach(
+                        license -> new Gres("licenses", license.name(), Values.divideUp(license.count(), share.nodes()))
+                                .addTo(group));
+        return group;
+    }
+
+    /** For a job that must not run twice, as one with a learned size may. */
+    public static void keepRequest(TaskGroup.Builder group) {
+        group.getResourcesBuilder().clearAuto().addAuto(AutoSize.AUTO_SIZE_NONE);
+    }
+
+    /** That of the partition, or else no more per CPU than the nodes have, so that the default never keeps a job from a node. */
+    private long defaultMemory(NodeShare share, Collection<NodeUsage> nodes) {
+        if (choice().memoryPerCpu() > 0) {
+            return LongMath.saturatedMultiply(share.cpus(), choice().memoryPerCpu());
+        }
+        long bytes = nodes.stream()
+                .filter(share::fits)
+                .mapToLong(node -> node.getMemoryBytesTotal()
+                        / Values.MEBIBYTE
+                        * share.millicores()
+                        / node.getCpuMillicoresTotal()
+                        * Values.MEBIBYTE)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return Math.min(bytes, share.cpus() * MEMORY_PER_CPU_DEFAULT);
+    }
+
+    private void files(TaskGroup.Builder group) {
+        group.setSubmitDir(submitter.directory().toString())
+                .setOutput(options.get("output")
+                        .map(SbatchJob::fileOrNull)
+                        .orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
+        options.get("error").map(SbatchJob::fileOrNull).ifPresent(group::setError);
+        options.get("chdir").map(submitter::absolute).ifPresent(group::setWorkingDir);
+        options.get("open-mode", SbatchOptions::appends).ifPresent(group::setAppendOutput);
+    }
+
+    private static String fileOrNull(String name) {
+        return name.equalsIgnoreCase("none") ? "/dev/null" : name;
+    }
+
+    private List<String> supervisor(NodeShare share, List<String> unset, CallerLimits limits) {
+        List<String> words = new ArrayList<>(List.of(
+                BatchSupervisor.PROGRAM,
+                "tasks=" + share.tasks(),
+                "unset=" + String.join(",", unset),
+                "limits=" + PropagatedLimits.of(limits, options)));
+        options.get("input").filter(file -> !file.equals("none")).ifPresent(file -> words.add("input=" + file));
+        if (options.has(STREAMED_INPUT)) {
+            words.add("stream=1");
+        }
+        Optional.ofNullable(submitter.environment().get("SURESTATE_HOME"))
+                .ifPresent(home -> words.add("ssctl=" + home + "/bin/ssctl"));
+        options.get("signal", WarningSignal::parse).ifPresent(signal -> words.add(signal.argument()));
+        if (options.has("no-requeue")) {
+            words.add("requeue=0");
+        }
+        words.add("--");
+        return words;
+    }
+}

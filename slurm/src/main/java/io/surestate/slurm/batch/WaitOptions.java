@@ -1,0 +1,82 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.Dependency;
+import io.surestate.api.Names;
+import io.surestate.api.TimeLimits;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Times;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.Optional;
+
+/** Translates the options that decide how long a job waits: its minimum time, its priority, and what a failed dependency does. */
+final class WaitOptions {
+    private WaitOptions() {}
+
+    /** Call it once the spec has its other times and its dependencies. */
+    static void applyTo(
+            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        options.get("time-min", Times::limitMillis).ifPresent(spec::setMinTimeLimitMillis);
+        checkTimes(spec, options, submitter.now().toInstant().toEpochMilli());
+        if (spec.getMinTimeLimitMillis() == spec.getTimeLimitMillis()) {
+            spec.clearMinTimeLimitMillis();
+        }
+        options.get("priority", (option, text) -> SlurmPriority.parse(option, text, cluster.mode()))
+                .ifPresent(priority -> priority.ifPresentOrElse(spec::setPriority, () -> spec.setHeld(true)));
+        Optional<Boolean> kills = options.get("kill-on-invalid-dep", WaitOptions::yesOrNo);
+        if (!Dependency.listOf(spec.getDependencies()).isEmpty()
+                && !kills.orElseGet(() -> !cluster.mode().keepsUnsatisfiableJobPending())) {
+            spec.getDependenciesBuilder().setKeepPending(true);
+        }
+        if (spec.getMinTimeLimitMillis() != 0 && cluster.featureLevel() < FeatureLevels.MIN_TIME_LIMIT) {
+            spec.clearMinTimeLimitMillis();
+            submitter.warn("the cluster is below feature level 10, ignored: --time-min");
+        }
+        if (spec.getDependencies().getKeepPending() && cluster.featureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
+            spec.getDependenciesBuilder().clearKeepPending();
+            submitter.warn("the cluster is below feature level 10, ignored: --kill-on-invalid-dep");
+        }
+        if (spec.getDependencies().getAny() && cluster.featureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
+            options.refuse("dependency", "no ?, while the cluster is below feature level 10");
+        }
+    }
+
+    /** The servers check this too, but scripts look for Slurm's words. */
+    private static void checkTimes(JobSpec.Builder spec, SlurmOptions options, long nowMillis) {
+        long least = spec.getMinTimeLimitMillis();
+        if (spec.getTimeLimitMillis() != 0 && least > spec.getTimeLimitMillis()) {
+            throw invalid(true, "--time-min", options.get("time-min").orElse(""), "at most --time");
+        }
+        if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() < spec.getNotBeforeMillis()) {
+            throw CliException.refused("INVALID_ARGUMENT: Incompatible begin and deadline time specification: "
+                    + Names.message(
+                            "deadline",
+                            options.get("deadline").orElse(""),
+                            "later than the earliest start, which is --begin"));
+        }
+        long earliestEnd = Math.max(nowMillis, spec.getNotBeforeMillis()) + TimeLimits.shortest(spec);
+        if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() <= earliestEnd) {
+            throw invalid(
+                    least != 0,
+                    "deadline",
+                    options.get("deadline").orElse(""),
+                    "later than the earliest start plus " + (least != 0 ? "--time-min" : "--time"));
+        }
+    }
+
+    private static CliException invalid(boolean ofMinimum, String option, String value, String expected) {
+        return CliException.refused("INVALID_ARGUMENT: "
+                + (ofMinimum ? "Invalid time-min specification: " : "Requested time limit is invalid: ")
+                + Names.message(option, value, expected));
+    }
+
+    private static boolean yesOrNo(String option, String text) {
+        if (!text.matches("(?i)yes|no")) {
+            throw Values.bad(option, text, "yes or no");
+        }
+        return text.equalsIgnoreCase("yes");
+    }
+}

@@ -1,0 +1,148 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.v1.Job;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.format.AccountingTable;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmJson;
+import io.surestate.slurm.job.AccountingFields;
+import io.surestate.slurm.job.AccountingFilters;
+import io.surestate.slurm.job.JobColumns;
+import io.surestate.slurm.job.JobJson;
+import io.surestate.slurm.job.JobRecord;
+import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.TimeWindow;
+import io.surestate.slurm.job.steps.StepAccounting;
+import io.surestate.slurm.job.steps.StepId;
+import io.surestate.slurm.job.steps.StepLookup;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Lists live and finished jobs and their steps as Slurm does. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "List your jobs since midnight, including finished ones. In strict mode, root gets those of all users.",
+            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, --steps, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, --json."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl slurm sacct -S now-7days",
+            "  ssctl slurm sacct -nP -j 17 -o JobID,State,ExitCode"
+        })
+final class Sacct extends SlurmCommand {
+
+    static final OptionSyntax SYNTAX = new OptionSyntax(
+                    "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T"
+                            + AccountingFilters.OPTIONS)
+            .keeping("j[obs] u[ser] c[lusters]");
+    private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
+
+    Sacct(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        options.requireNoOperands();
+        if (options.has("helpformat")) {
+            context.out().print(AccountingFields.table());
+            return ExitCode.DONE;
+        }
+        Predicate<JobRecord> wanted = AccountingFilters.of(options);
+        Columns<JobRecord> columns = JobColumns.ofAccounting(
+                options, context.caller().zone(), context.time().millis());
+        Columns<StepAccounting.Line> withSteps = StepAccounting.columns(
+                columns, context.caller().zone(), context.time().millis());
+        AccountingTable<StepAccounting.Line> table =
+                new AccountingTable<>(withSteps, AccountingFields.expand(format(options), columns), options);
+        List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            if (options.has("long") && !options.has("format") && cluster.mode().hasLongFormatsOfSlurm()) {
+                table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
+            }
+            List<JobRecord> rows =
+                    columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
+            if (options.has("json")) {
+                SlurmJson.Version version =
+                        cluster.mode().printsStateAsList() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
+                SlurmJson.print(
+                        "sacct",
+                        version,
+                        "jobs",
+                        rows.stream()
+                                .map(row -> JobJson.ofAccounting(row, columns, version))
+                                .toList(),
+                        context.out());
+            } else {
+                boolean allSteps = !options.has("allocations")
+                        && (options.has("steps") || cluster.mode().listsStepsUnasked());
+                if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
+                    StepLookup.prepare(context);
+                }
+                List<JobRecord> jobs =
+                        rows.stream().flatMap(row -> row.replicas().stream()).toList();
+                table.print(
+                        StepAccounting.lines(jobs, ids, allSteps, new StepLookup(context, session, cluster)),
+                        context.out());
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    private String format(SlurmOptions options) {
+        String requested = options.get("format").orElse("")
+                + (options.has("brief") ? ",JobID,State,ExitCode" : "")
+                + (options.has("long") && !options.has("format")
+                        ? "," + DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
+                        : "");
+        return requested.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : requested;
+    }
+
+    private Stream<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
+        TimeWindow window = TimeWindow.of(
+                options, context.time().instant().atZone(context.caller().zone()));
+        if (options.has("verbose")) {
+            context.err().println("sacct: " + window.describe(context.caller().zone()));
+        }
+        if (window.missesEndedJobs(options)) {
+            context.err()
+                    .println("sacct: warning: -s looks at one instant; for jobs that have ended, give both -S and -E");
+        }
+        if (options.list("user").contains("-1")) {
+            options.put("allusers", "");
+        }
+        if (Stream.of("jobs", "user", "allusers").noneMatch(options::has)) {
+            boolean root =
+                    context.caller().account().userName(context.environment()).equals("root");
+            options.put(root && cluster.mode().listsAllUsersForRoot() ? "allusers" : "me", "");
+        }
+        JobSelection selection = new JobSelection(cluster, options);
+        List<Job> jobs = options.get("jobs")
+                .map(ids -> selection.byId(
+                        StepId.all(List.of(ids)).stream()
+                                .map(StepId::job)
+                                .distinct()
+                                .toList(),
+                        true))
+                .orElseGet(() -> selection.since(window.startMillis(), true));
+        boolean byIdAlone = options.has("jobs") && !options.has("state");
+        return selection.runs(jobs, window).stream()
+                .filter(row -> byIdAlone
+                        || window.hasSeenStart(row.run())
+                        || !cluster.mode().listsJobsOnceEligible()
+                        || window.containsEligible(row))
+                .map(row -> options.has("truncate") ? row.truncated(window) : row);
+    }
+}

@@ -1,0 +1,156 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.JobClass;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.account.Association;
+import io.surestate.slurm.account.QosColumns;
+import io.surestate.slurm.batch.JobClassList;
+import io.surestate.slurm.format.AccountingTable;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Lists tenants as accounts, and job classes as QOS. Changes nothing. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "List tenants as accounts, and job classes as QOS: show account, association, user, qos or cluster.",
+            "Options: -n, -p, -P, -s; format=, accounts=, users=, withassoc."
+        },
+        footer = {"", "Examples:", "  ssctl slurm sacctmgr show association format=Account,User,MaxWall"})
+final class Sacctmgr extends SlurmCommand {
+    static final OptionSyntax SYNTAX =
+            new OptionSyntax("noheader|n parsable|p parsable2|P associations|s immediate|i readonly|r quiet|Q");
+
+    private enum Entity {
+        ACCOUNT("account", "Account,Descr%20,Org%20"),
+        ASSOCIATION("account", "Cluster,Account,User,Partition,Share,GrpTRES,MaxWall,QOS"),
+        USER("user", "User,DefaultAccount,Account"),
+        QOS("qos", ""),
+        CLUSTER("cluster", "Cluster");
+
+        /** The condition that a bare name sets. */
+        final String key;
+
+        final String format;
+
+        Entity(String key, String format) {
+            this.key = key;
+            this.format = format;
+        }
+
+        /** Takes plurals and abbreviations. */
+        static Entity parse(String word) {
+            return Stream.of(values())
+                    .filter(entity ->
+                            word.length() > 1 && (entity.name() + "S").startsWith(word.toUpperCase(Locale.ROOT)))
+                    .findFirst()
+                    .orElseThrow(() -> Values.bad("entity", word, "account, association, user, qos or cluster"));
+        }
+    }
+
+    Sacctmgr(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        List<String> operands = options.operands();
+        if (operands.size() < 2 || !operands.get(0).matches("(?i)show|list")) {
+            throw Values.bad(
+                    "command",
+                    String.join(" ", operands),
+                    "show or list with an entity; change tenants with ssctl tenant");
+        }
+        Entity entity = Entity.parse(operands.get(1));
+        operands.stream().skip(2).forEach(word -> addCondition(options, entity, word));
+        if (entity == Entity.QOS) {
+            show(
+                    entity,
+                    options,
+                    QosColumns.create(),
+                    (classes, account) -> QosColumns.rows(classes, account)
+                            .filter(row ->
+                                    !options.has("qos") || options.list("qos").contains(QosColumns.name(row.qos()))));
+        } else {
+            Columns<Association> columns = Association.columns();
+            columns.add("Name", "", columns.get(entity.key).value());
+            show(entity, options, columns, (classes, line) -> Stream.of(line));
+        }
+        return ExitCode.DONE;
+    }
+
+    /** @param rowsOf the lines for each selected association, given the cluster's job classes */
+    private <T> void show(
+            Entity entity,
+            SlurmOptions options,
+            Columns<T> columns,
+            BiFunction<Collection<JobClass>, Association, Stream<T>> rowsOf) {
+        Optional<AccountingTable<T>> given =
+                options.get("format").map(format -> new AccountingTable<>(columns, format, options));
+        try (Session session = connection.open()) {
+            Collection<JobClass> classes = JobClassList.of(session).values();
+            List<T> rows = associations(session, entity, options, QosColumns.among(classes)).stream()
+                    .flatMap(line -> rowsOf.apply(classes, line))
+                    .toList();
+            String usual = entity == Entity.QOS ? QosColumns.defaultFormat(classes) : entity.format;
+            given.orElseGet(() -> new AccountingTable<>(columns, usual, options))
+                    .print(rows, context.out());
+        }
+    }
+
+    private List<Association> associations(Session session, Entity entity, SlurmOptions options, List<JobClass> qos) {
+        List<String> clusters = options.list("cluster");
+        if (options.has("cluster")
+                && !clusters.contains(SlurmConfig.CLUSTER_NAME)
+                && !clusters.contains(session.status().getMeta().getClusterId())) {
+            return List.of();
+        }
+        return Association.list(session, context, options.list("user"), false, qos).stream()
+                .filter(row -> shows(entity, row, options))
+                .filter(row -> !options.has("account")
+                        || options.list("account").stream()
+                                .map(Names::ofAccount)
+                                .anyMatch(row.account()::equals))
+                .toList();
+    }
+
+    private static void addCondition(SlurmOptions options, Entity entity, String word) {
+        String[] parts = word.split("=", 2);
+        String key = parts[0].toLowerCase(Locale.ROOT);
+        if (parts.length == 1 && key.matches("where|tree|withassoc")) {
+            options.put(key.equals("withassoc") ? "associations" : key, "");
+        } else if (parts.length == 1 || key.matches("names?")) {
+            options.put(entity.key, parts[parts.length - 1]);
+        } else if (key.matches("format|(account|user|cluster)s?")) {
+            options.put(key.replaceFirst("s$", ""), parts[1]);
+        } else {
+            throw Values.bad("condition", word, "format, names, accounts, users or clusters");
+        }
+    }
+
+    private static boolean shows(Entity entity, Association row, SlurmOptions options) {
+        boolean all = options.has("associations");
+        boolean home = row.account().equals(row.home());
+        return switch (entity) {
+            case ACCOUNT -> all || !row.isUser();
+            case ASSOCIATION -> row.isUser() || !options.has("user");
+            case USER -> row.isUser() && (all || home);
+            case QOS, CLUSTER -> !row.isUser() && home;
+        };
+    }
+}

@@ -1,0 +1,243 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.JobGates;
+import io.surestate.api.JobNumbers;
+import io.surestate.api.Signals;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SignalJobRequest;
+import io.surestate.api.v1.SignalTarget;
+import io.surestate.api.v1.UpdateJobResponse;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
+import io.surestate.command.job.JobChangeLoop;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.control.CancelDialog;
+import io.surestate.slurm.control.JobControl;
+import io.surestate.slurm.job.JobRecord;
+import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.steps.StepId;
+import io.surestate.slurm.job.steps.StepLookup;
+import io.surestate.slurm.job.steps.StepRequests;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.submit.SlurmSubmission;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Cancels or signals jobs by id or by filter. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "Cancel or signal jobs and steps by id, or your jobs that match filters.",
+            "Options: -u, --me, -n, -t, -A, -p, -q, -w, -i, -v, -Q, -s, -b, -f."
+        },
+        footer = {"", "Examples:", "  ssctl slurm scancel 17 18_3 '19_[1-5]'", "  ssctl slurm scancel --me -t PENDING"})
+final class Scancel extends SlurmCommand {
+
+    static final OptionSyntax SYNTAX = new OptionSyntax(
+                    "user|u= me name|jobname|n= state|t= account|A= partition|p= qos|q= nodelist|w= interactive|i ctld quiet|Q verbose|v signal|s= batch|b full|f clusters|M=")
+            .keeping("q[uiet] c[lusters]");
+    private static final Map<String, String> VARIABLES = Map.of(
+            "SCANCEL_ACCOUNT",
+            "account",
+            "SCANCEL_NAME",
+            "name",
+            "SCANCEL_PARTITION",
+            "partition",
+            "SCANCEL_QOS",
+            "qos",
+            "SCANCEL_STATE",
+            "state",
+            "SCANCEL_USER",
+            "user");
+    private static final List<String> FILTERS =
+            List.of("user", "me", "name", "state", "account", "partition", "qos", "nodelist");
+    private static final List<String> SWITCHES = List.of("batch", "full", "interactive", "verbose");
+
+    private static final int KILL = 9;
+
+    Scancel(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VARIABLES);
+        SWITCHES.stream()
+                .filter(name -> context.environment()
+                        .getOrDefault("SCANCEL_" + name.toUpperCase(Locale.ROOT), "")
+                        .matches("(?i)t|true"))
+                .forEach(name -> options.put(name, ""));
+        options.get("signal").filter(name -> Signals.number(name).isEmpty()).ifPresent(name -> {
+            throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
+        });
+        List<StepId> named = StepId.all(options.operands());
+        List<StepId> steps = named.stream().filter(StepId::isNumbered).toList();
+        List<String> ids = named.stream()
+                .filter(id -> !id.isNumbered())
+                .map(StepId::job)
+                .distinct()
+                .toList();
+        List<String> filters = FILTERS.stream().filter(options::has).toList();
+        if (named.isEmpty() && filters.isEmpty()) {
+            throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
+        }
+        // Unlike in Slurm, the role user may cancel the jobs of colleagues.
+        if (ids.isEmpty() && !options.has("user")) {
+            options.put("me", "");
+        }
+        CancelDialog dialog = new CancelDialog(context, options);
+        if (!steps.isEmpty()) {
+            filters.forEach(name -> options.refuse(name, "no filter beside the id of a step"));
+            cancelSteps(steps, options, dialog);
+            if (ids.isEmpty()) {
+                return ExitCode.DONE;
+            }
+        }
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            new JobSelection(cluster, options).checkNodes(warning -> {
+                if (!options.has("quiet")) {
+                    context.err().println("scancel: warning: " + warning);
+                }
+            });
+            List<Job> jobs = new ArrayList<>(
+                    ids.isEmpty() ? cluster.jobs().list("", false).toList() : List.of());
+            List<String> unknown = new ArrayList<>();
+            ids.forEach(id ->
+                    cluster.jobs().find(id).ifPresentOrElse(reply -> jobs.add(reply.getJob()), () -> unknown.add(id)));
+            List<Job> targets = targets(jobs, options, cluster);
+            if (targets.isEmpty() && !filters.isEmpty()) {
+                dialog.nothingMatches(filters);
+            }
+            OptionalInt signal = signal(options, cluster);
+            if (signal.isEmpty()) {
+                SlurmSubmission submission = new SlurmSubmission(context, session);
+                for (Job job : withoutCovered(targets, options)) {
+                    if (dialog.cancels(new JobRecord(job, "", cluster))) {
+                        submission.cancel(job, "scancel");
+                    }
+                }
+            } else {
+                JobChangeLoop.run(
+                        context,
+                        targets.stream()
+                                .filter(job -> !ids.isEmpty() || isSignalledByFilter(job))
+                                .filter(job -> dialog.signals(new JobRecord(job, "", cluster), signal.getAsInt()))
+                                .toList(),
+                        job -> signal(session, job, Integer.toString(signal.getAsInt()), options));
+            }
+            reportUnknown(unknown, signal.isEmpty() && filters.isEmpty(), options, cluster, dialog);
+        }
+        return ExitCode.DONE;
+    }
+
+    private void cancelSteps(List<StepId> steps, SlurmOptions options, CancelDialog dialog) {
+        StepLookup.prepare(context);
+        Optional<Integer> signal =
+                options.get("signal").flatMap(Signals::number).filter(number -> number != KILL);
+        List<String> unknown = new ArrayList<>();
+        for (StepId step : steps) {
+            if (!dialog.signals(step, signal)) {
+                continue;
+            }
+            StepRequests.Result result = new StepRequests(context, connection).signal(step, signal);
+            if (result == StepRequests.Result.JOB_ENDED && signal.isEmpty()) {
+                dialog.ended(step);
+            } else if (result != StepRequests.Result.DELIVERED) {
+                unknown.add(step.toString());
+            }
+        }
+        if (!unknown.isEmpty() && !options.has("quiet")) {
+            throw JobSelection.invalidId(String.join(",", unknown));
+        }
+    }
+
+    /** Empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */
+    private static OptionalInt signal(SlurmOptions options, ClusterQueries cluster) {
+        return options.get("signal")
+                .filter(name -> !name.matches("(?i)(SIG)?KILL|9"))
+                .filter(name ->
+                        !name.matches("(?i)(SIG)?TERM|15") || cluster.mode().sendsTermAsSignal())
+                .map(name -> OptionalInt.of(Signals.number(name).orElseThrow()))
+                .orElse(OptionalInt.empty());
+    }
+
+    /** With {@code -i}, the question about an array stands for its elements, or a yes would overrule an earlier no. */
+    private static List<Job> withoutCovered(List<Job> targets, SlurmOptions options) {
+        Set<String> uids = targets.stream().map(Job::getUid).collect(Collectors.toSet());
+        return targets.stream()
+                .filter(job -> !options.has("interactive")
+                        || !uids.contains(job.getElement().getArrayUid()))
+                .toList();
+    }
+
+    /** In strict mode, as in Slurm, it is no failure to cancel a job that does not exist. */
+    private static void reportUnknown(
+            List<String> ids, boolean plainCancel, SlurmOptions options, ClusterQueries cluster, CancelDialog dialog) {
+        if (ids.isEmpty() || options.has("quiet")) {
+            return;
+        }
+        if (!plainCancel
+                || options.has("interactive")
+                || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))
+                || !cluster.mode().ignoresCancelOfUnknownJob()) {
+            throw JobSelection.invalidId(String.join(",", ids));
+        }
+        ids.forEach(dialog::unknown);
+    }
+
+    /** The elements of an array are listed beside it, and must not get the signal twice. */
+    private static boolean isSignalledByFilter(Job job) {
+        boolean runsInPeer = JobGates.isRemote(job) && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        return !JobSelection.isArray(job) && (job.getStatus().getRunStartedMillis() != 0 || runsInPeer);
+    }
+
+    private static UpdateJobResponse signal(Session session, Job job, String signal, SlurmOptions options) {
+        SignalJobRequest.Builder request = SignalJobRequest.newBuilder()
+                .setHeader(JobControl.header(session, job.getTenant()))
+                .setJob(job.getUid())
+                .setSignal(signal);
+        if (options.has("full") || options.has("batch")) {
+            request.setTarget(options.has("full") ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
+        }
+        return session.call(JobsGrpc.getSignalJobMethod(), request.build());
+    }
+
+    /** Newest first, so that no job starts because its dependency was cancelled. */
+    private static List<Job> targets(List<Job> jobs, SlurmOptions options, ClusterQueries cluster) {
+        JobSelection selection = new JobSelection(cluster, options);
+        Predicate<JobRecord> filter = selection.filter();
+        boolean byElement = options.has("state") || options.has("nodelist");
+        options.put("array", "");
+        return jobs.stream()
+                .sorted(Comparator.comparing(Job::getUid).reversed())
+                .flatMap(job -> {
+                    if (byElement && job.getStatus().getArray().getActive() > 0) {
+                        return selection.records(selection.byId(List.of(job.getUid()), false), false).stream()
+                                .map(row -> row.job().toBuilder()
+                                        .setUid(JobNumbers.toUid(row.id()))
+                                        .build());
+                    }
+                    return filter.test(new JobRecord(job, "", cluster)) ? Stream.of(job) : Stream.empty();
+                })
+                .toList();
+    }
+}

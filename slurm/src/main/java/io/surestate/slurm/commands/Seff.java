@@ -1,0 +1,92 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.v1.TaskUsage;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.format.Tres;
+import io.surestate.slurm.job.JobRecord;
+import io.surestate.slurm.job.MeasuredJob;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+
+/** Compares what a job used with what it held. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {"Compare the CPU time and memory that a job used with what it held."},
+        footer = {"", "Examples:", "  ssctl slurm seff 17"})
+final class Seff extends SlurmCommand {
+    static final OptionSyntax SYNTAX = new OptionSyntax("debug|d");
+
+    Seff(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        if (options.operands().size() != 1) {
+            throw Values.bad("job", String.join(" ", options.operands()), "one job id");
+        }
+        try (Session session = connection.open()) {
+            List<MeasuredJob> jobs =
+                    MeasuredJob.find(session, new ClusterQueries(session, context), options.operands());
+            context.out().print(jobs.stream().map(this::report).collect(Collectors.joining("\n")));
+        }
+        return ExitCode.DONE;
+    }
+
+    private String report(MeasuredJob job) {
+        JobRecord record = job.record();
+        Tres held = record.allocated();
+        long elapsed = record.elapsedMillis(context.time().millis());
+        List<String> lines = new ArrayList<>(List.of(
+                "Job ID: " + record.id(),
+                "Cluster: " + SlurmConfig.CLUSTER_NAME,
+                "User/Group: " + record.user().replaceAll("\\p{Cc}", "?") + "/"
+                        + record.job().getTenant(),
+                "State: " + record.state()
+                        + (record.state().isFinal()
+                                ? " (exit code " + record.exitCode().replace(":0", "") + ")"
+                                : ""),
+                "Nodes: " + record.nodeCount(),
+                "Cores per node: " + Values.divideUp(held.cpus(), (int) record.nodeCount())));
+        if (job.tasks().isEmpty()) {
+            lines.add("Efficiency not available: the job has not been measured.");
+        } else {
+            long used = job.each(TaskUsage::getCpuMillis).getSum();
+            long offered = elapsed * held.cpus();
+            lines.add("CPU Utilized: " + SlurmText.duration(used));
+            lines.add("CPU Efficiency: " + percent(used, offered) + " of " + SlurmText.duration(offered)
+                    + " core-walltime");
+            lines.add("Job Wall-clock time: " + SlurmText.duration(elapsed));
+        }
+        if (job.memoryPeaks().getCount() > 0) {
+            long peak = job.memoryPeaks().getSum();
+            lines.add("Memory Utilized: " + size(peak));
+            lines.add("Memory Efficiency: " + percent(peak, held.memoryBytes()) + " of " + size(held.memoryBytes()));
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
+    private static String percent(long part, long whole) {
+        return String.format(Locale.ROOT, "%.2f%%", whole == 0 ? 0 : 100.0 * part / whole);
+    }
+
+    private static String size(long bytes) {
+        double mebibytes = (double) bytes / Values.MEBIBYTE;
+        return mebibytes < 1_024
+                ? String.format(Locale.ROOT, "%.2f MB", mebibytes)
+                : String.format(Locale.ROOT, "%.2f GB", mebibytes / 1_024);
+    }
+}

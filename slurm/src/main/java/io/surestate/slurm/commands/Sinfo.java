@@ -1,0 +1,219 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.v1.ListReservationsRequest;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.Listing;
+import io.surestate.slurm.format.RowFormat;
+import io.surestate.slurm.format.SlurmJson;
+import io.surestate.slurm.node.ClusterRecords;
+import io.surestate.slurm.node.NodeColumns;
+import io.surestate.slurm.node.NodeJson;
+import io.surestate.slurm.node.NodeRow;
+import io.surestate.slurm.node.Partitions;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Lists nodes as Slurm does. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "List nodes by partition and state. Without job classes, each node pool is a partition, and the other nodes are in all.",
+            "Options: -N, -l, -s, -R, -T, -n, -p, -t, -d, -r, -h, -o, -O, -S, -i, -v, --json."
+        },
+        footer = {"", "Examples:", "  ssctl slurm sinfo -Nl", "  ssctl slurm sinfo -o '%%n %%G %%C'"})
+final class Sinfo extends SlurmCommand {
+
+    static final OptionSyntax SYNTAX = new OptionSyntax(
+            "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json clusters|cluster|M= dead|d responding|r reservation|T"
+                    + Listing.OPTIONS);
+
+    /** Slurm's node states. No node has some of them, but scripts filter by them. */
+    private static final List<String> STATES = Values.list("""
+            all, allocated, blocked, cloud, completing, down, drained, draining, drng, failing, future, futr, idle,
+            invalid, maintenance, mixed, no_respond, npc, perfctrs, planned, power_down, power_up, powered_down,
+            powering_down, powering_up, reboot_issued, reboot_requested, reserved, resv, unknown
+            """);
+
+    Sinfo(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        options.requireNoOperands();
+        options.addDefaults(context.environment(), Map.of("SINFO_SORT", "sort", "SINFO_PARTITION", "partition"));
+        if (Stream.of("list-reasons", "summarize", "Node", "long").noneMatch(options::has)) {
+            options.addDefaults(context.environment(), Map.of("SINFO_FORMAT", "format"));
+        }
+        Predicate<NodeLists.Entry> wanted = filter(options);
+        Columns<NodeRow> columns = NodeColumns.create(context.caller().zone());
+        Optional<RowFormat<NodeRow>> given = options.has("format") || options.has("Format")
+                ? Optional.of(new RowFormat<>(columns, options, ""))
+                : Optional.empty();
+        Listing listing = new Listing(context, connection, options);
+        listing.run(session -> {
+            if (options.has("reservation")) {
+                printReservations(session, options);
+                return;
+            }
+            List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
+            Partitions partitions = Partitions.of(session);
+            RowFormat<NodeRow> format = given.orElseGet(() -> new RowFormat<>(
+                    columns, options, defaultFormat(options, all, partitions, listing.hasLongFormatOfSlurm(session))));
+            if (showsEmptyPartitions(options, format)) {
+                all.addAll(partitions.placeholders(all).toList());
+            }
+            print(
+                    lines(inPartitions(all, partitions, options).filter(wanted), partitions, columns, format, options),
+                    columns,
+                    format,
+                    options);
+        });
+        return ExitCode.DONE;
+    }
+
+    private static boolean showsEmptyPartitions(SlurmOptions options, RowFormat<NodeRow> format) {
+        return Stream.of("Node", "nodes", "states", "dead", "list-reasons", "json")
+                        .noneMatch(options::has)
+                && format.columns().stream().anyMatch(column -> column.heading().equals("PARTITION"));
+    }
+
+    /** Joins the nodes that agree in the shown fields. */
+    private static List<NodeRow> lines(
+            Stream<NodeLists.Entry> nodes,
+            Partitions partitions,
+            Columns<NodeRow> columns,
+            RowFormat<NodeRow> format,
+            SlurmOptions options) {
+        List<Columns.Column<NodeRow>> common = options.has("json")
+                ? NodeJson.COMMON.stream().map(columns::get).toList()
+                : format.columns().stream()
+                        .filter(column -> !NodeColumns.isTotal(column))
+                        .toList();
+        // By name, so that a line without a partition counts a node of several partitions once.
+        Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
+        boolean byPartition = partitions.areClasses() && !options.has("Node");
+        for (NodeRow single : columns.sort(
+                nodes.map(node -> new NodeRow(node, partitions)).toList(),
+                byPartition ? List.of("R", "n") : List.of("n"))) {
+            String name = single.first().node().getName();
+            List<String> key = Stream.concat(
+                            Stream.of(options.has("Node") ? name : ""),
+                            common.stream().map(column -> column.text(single)))
+                    .toList();
+            rows.computeIfAbsent(key, absent -> new LinkedHashMap<>()).putIfAbsent(name, single.first());
+        }
+        return rows.values().stream()
+                .map(row -> new NodeRow(List.copyOf(row.values()), partitions))
+                .toList();
+    }
+
+    private void print(List<NodeRow> rows, Columns<NodeRow> columns, RowFormat<NodeRow> format, SlurmOptions options) {
+        List<NodeRow> sorted = columns.sort(rows, options.list("sort"));
+        if (options.has("json")) {
+            SlurmJson.print(
+                    "sinfo",
+                    "sinfo",
+                    sorted.stream().map(row -> NodeJson.of(row, columns)).toList(),
+                    context.out());
+        } else {
+            format.print(sorted, !options.has("noheader"), context.out());
+        }
+    }
+
+    private void printReservations(Session session, SlurmOptions options) {
+        ClusterRecords.reservationTable(
+                        session.call(
+                                        SchedulingGrpc.getListReservationsMethod(),
+                                        ListReservationsRequest.getDefaultInstance())
+                                .getReservationsList(),
+                        context.caller().zone(),
+                        context.time().millis())
+                .stream()
+                .skip(options.has("noheader") ? 1 : 0)
+                .forEach(context.out()::println);
+    }
+
+    private Predicate<NodeLists.Entry> filter(SlurmOptions options) {
+        Set<String> names = Set.copyOf(options.readingFilesOf(context.caller()).hosts("nodes"));
+        List<String> states = options.get("states", Sinfo::states).orElse(List.of("all"));
+        return entry -> (names.isEmpty() || names.contains(entry.node().getName()))
+                && !options.has(NodeColumns.state(entry).equals("down") ? "responding" : "dead")
+                && (!options.has("list-reasons") || NodeColumns.reason(entry).isPresent())
+                && states.stream().anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state)));
+    }
+
+    /** As in sbatch, a name that is no pool has no effect in a cluster without classes. */
+    private static Stream<NodeLists.Entry> inPartitions(
+            List<NodeLists.Entry> nodes, Partitions partitions, SlurmOptions options) {
+        List<String> named = options.list("partition");
+        Predicate<NodeLists.Entry> isNamed =
+                entry -> partitions.namesOf(entry).stream().anyMatch(named::contains);
+        boolean all = named.isEmpty()
+                || (named.contains(Partitions.ALL) && !partitions.classes().containsKey(Partitions.ALL))
+                || (!partitions.areClasses() && nodes.stream().noneMatch(isNamed));
+        return nodes.stream().flatMap(partitions::split).filter(entry -> all || isNamed.test(entry));
+    }
+
+    /** Alternatives, each of which is states joined by {@code &}. A state may be shortened. */
+    private static List<String> states(String option, String text) {
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        for (String word : Values.list(lowerCase.replace('&', ','))) {
+            if (STATES.stream().noneMatch(state -> state.startsWith(word))) {
+                throw Values.bad(option, word, "all, or states such as idle, mixed, allocated, drain or down");
+            }
+        }
+        return Values.list(lowerCase);
+    }
+
+    private static boolean isIn(NodeLists.Entry node, String state) {
+        return state.equals("all")
+                || state.equals(NodeColumns.shortState(node))
+                || NodeColumns.state(node).startsWith(state)
+                || (state.startsWith("no") && NodeColumns.state(node).equals("down"))
+                || NodeColumns.power(node).startsWith(state);
+    }
+
+    /** The columns of names are as wide as the longest. Only strict Slurm mode has all the columns of {@code --long}. */
+    private static String defaultFormat(
+            SlurmOptions options, List<NodeLists.Entry> nodes, Partitions partitions, boolean asSlurm) {
+        int partition = Stream.concat(
+                        partitions.classes().values().stream().filter(one -> !one.getQos()),
+                        nodes.stream().map(partitions::rules))
+                .mapToInt(rules -> rules.getName().length() + (rules.getIsDefault() ? 1 : 0))
+                .reduce("PARTITION".length(), Math::max);
+        if (options.has("list-reasons")) {
+            return asSlurm ? "%20E %12U %19H %6t %N" : "%20E %9u %19H %N";
+        }
+        if (options.has("summarize")) {
+            return "%" + partition + "P %.5a %.10l %.16F %N";
+        }
+        if (options.has("Node")) {
+            int name = nodes.stream()
+                    .mapToInt(entry -> entry.node().getName().length())
+                    .reduce("NODELIST".length(), Math::max);
+            String more = asSlurm ? "%.11T %.4c %.8z %.8m %.8d %.6w %.8f %20E" : "%.11T %.4c %.8m %.8f %20E";
+            return "%" + (name + 1) + "N %.6D %." + partition + "P " + (options.has("long") ? more : "%6t");
+        }
+        return "%" + partition + "P %.5a %.10l " + (asSlurm ? "%.10s %.4r %.8h %.10g " : "")
+                + (options.has("long") ? "%.6D %.11T %N" : "%.6D %.6t %N");
+    }
+}

@@ -1,0 +1,78 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.Version;
+import io.surestate.command.connect.Connection;
+import io.surestate.slurm.options.UsageRequested;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Stack;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+
+/** This is the base class of Slurm's commands, which parse their own arguments: to them {@code -h} means no header. */
+abstract class SlurmCommand implements Callable<Integer> {
+    private static final Map<String, String> OPERANDS = Map.of(
+            "srun", " executable [arguments...]",
+            "sbatch", " [script [arguments...]]",
+            "salloc", " [command [arguments...]]",
+            "scancel", " [job[.step]...]",
+            "scontrol", " [command]",
+            "sacctmgr", " show entity [conditions...]",
+            "seff", " job");
+
+    final CliContext context;
+    final Connection connection;
+
+    @Parameters(
+            paramLabel = "ARGUMENT",
+            description = "As for Slurm's command. The options of ssctl go before the word slurm.")
+    private List<String> arguments = List.of();
+
+    SlurmCommand(CliContext context, Connection connection) {
+        this.context = context;
+        this.connection = connection;
+    }
+
+    final void setArguments(List<String> words) {
+        arguments = words;
+    }
+
+    /** Keeps everything but a leading {@code --help} from picocli. */
+    static final class RawArguments implements CommandLine.IParameterPreprocessor {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli passes a Stack.
+        public boolean preprocess(
+                Stack<String> words, CommandSpec command, CommandLine.Model.ArgSpec none, Map<String, Object> info) {
+            if (!words.isEmpty() && !words.peek().equals("--help")) {
+                words.push("--");
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public final Integer call() {
+        if (arguments.equals(List.of("--version")) || arguments.equals(List.of("-V"))) {
+            return new Version(context).call();
+        }
+        try {
+            return run(arguments);
+        } catch (UsageRequested options) {
+            String name = getClass().getSimpleName().toLowerCase(Locale.ROOT);
+            context.out()
+                    .println(folded("Usage: " + name + " " + options.getMessage() + OPERANDS.getOrDefault(name, "")));
+            return ExitCode.DONE;
+        }
+    }
+
+    private static String folded(String text) {
+        return text.replaceAll("(.{1,90})(?: |$)", "$1\n    ").stripTrailing();
+    }
+
+    abstract int run(List<String> words);
+}

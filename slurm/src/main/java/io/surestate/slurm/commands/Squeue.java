@@ -1,0 +1,180 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.v1.GetQueueRequest;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.Listing;
+import io.surestate.slurm.format.RowFormat;
+import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.SlurmJson;
+import io.surestate.slurm.job.JobColumns;
+import io.surestate.slurm.job.JobJson;
+import io.surestate.slurm.job.JobRecord;
+import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.job.steps.StepId;
+import io.surestate.slurm.job.steps.StepLookup;
+import io.surestate.slurm.job.steps.StepRow;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Lists live jobs as Slurm does. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "List pending and running jobs.",
+            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, -s, --start, --json."
+        },
+        footer = {"", "Examples:", "  ssctl slurm squeue --me", "  ssctl slurm squeue -h -j 17 -o '%%i %%T'"})
+final class Squeue extends SlurmCommand {
+
+    static final OptionSyntax SYNTAX = new OptionSyntax(
+                    "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L="
+                            + Listing.OPTIONS)
+            .keeping("j[obs]");
+    private static final Map<String, String> VARIABLES = Map.of(
+            "SQUEUE_ACCOUNT",
+            "account",
+            "SQUEUE_ARRAY",
+            "array",
+            "SQUEUE_NAMES",
+            "name",
+            "SQUEUE_PARTITION",
+            "partition",
+            "SQUEUE_QOS",
+            "qos",
+            "SQUEUE_LICENSES",
+            "licenses",
+            "SQUEUE_SORT",
+            "sort",
+            "SQUEUE_STATES",
+            "state",
+            "SQUEUE_USERS",
+            "user");
+    private static final String SHORT = "%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R";
+    private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
+    private static final String STEPS = "%.15i %.8j %.9P %.8u %.9M %N";
+    private static final String START = "%.18i %.9P %.8j %.8u %.2t %.19S %.6D %R";
+
+    Squeue(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VARIABLES);
+        if (!options.has("long") && !options.has("start")) {
+            options.addDefaults(context.environment(), Map.of("SQUEUE_FORMAT", "format", "SQUEUE_FORMAT2", "Format"));
+        }
+        if (!options.has("state")) {
+            options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
+        }
+        if (options.has("steps")) {
+            return listSteps(options);
+        }
+        AtomicLong now = new AtomicLong();
+        Map<String, Long> expectedStarts = new HashMap<>();
+        Columns<JobRecord> columns = JobColumns.ofQueue(
+                options, context.caller().zone(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
+        RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
+        List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
+                .toList());
+        boolean finishedToo =
+                options.get("state", SlurmState::parse).orElseThrow().stream().anyMatch(SlurmState::isFinal);
+        new Listing(context, connection, options).run(session -> {
+            now.set(context.time().millis());
+            ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
+            JobSelection selection = new JobSelection(cluster, options);
+            selection.checkNodes(this::warn);
+            List<Job> jobs = ids.isEmpty()
+                    ? selection.since(now.get() - SlurmConfig.FINISHED_AGE_MAX.toMillis(), finishedToo)
+                    : selection.require(ids, finishedToo);
+            if (options.has("start")) {
+                addExpectedStarts(session, expectedStarts);
+            }
+            List<JobRecord> rows = columns.sort(
+                    selection.records(jobs, finishedToo).stream()
+                            .filter(row -> hasLicense(row, options))
+                            .toList(),
+                    Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
+            if (options.has("json")) {
+                SlurmJson.print(
+                        "squeue",
+                        "jobs",
+                        rows.stream()
+                                .flatMap(row -> row.components().stream())
+                                .map(row -> JobJson.ofQueue(row, columns))
+                                .toList(),
+                        context.out());
+            } else {
+                format.print(rows, !options.has("noheader"), context.out());
+            }
+        });
+        return ExitCode.DONE;
+    }
+
+    private int listSteps(SlurmOptions options) {
+        StepLookup.prepare(context);
+        options.refuse("json", "none with --steps");
+        Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
+        RowFormat<StepRow> format = new RowFormat<>(columns, options, STEPS);
+        List<StepId> ids = StepId.all(Stream.concat(
+                        Stream.of("steps", "jobs").flatMap(name -> options.get(name).stream()),
+                        options.operands().stream())
+                .toList());
+        new Listing(context, connection, options).run(session -> {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            new JobSelection(cluster, options).checkNodes(this::warn);
+            List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
+            format.print(
+                    columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))),
+                    !options.has("noheader"),
+                    context.out());
+        });
+        return ExitCode.DONE;
+    }
+
+    private void warn(String warning) {
+        context.err().println("squeue: warning: " + warning);
+    }
+
+    private static boolean hasLicense(JobRecord row, SlurmOptions options) {
+        return !options.has("licenses")
+                || row.group().getResources().getCountablesList().stream()
+                        .anyMatch(amount -> options.list("licenses").stream()
+                                .anyMatch(name -> amount.getName().equals("licenses/" + name.replace('@', '.'))));
+    }
+
+    private String defaultFormat(SlurmOptions options) {
+        if (options.has("start")) {
+            return START;
+        }
+        return options.has("long") ? LONG : SHORT;
+    }
+
+    private static void addExpectedStarts(Session session, Map<String, Long> byUid) {
+        byUid.clear();
+        GetQueueRequest request = GetQueueRequest.newBuilder()
+                .setTenant(session.tenant())
+                .setLimit(SchedulingLimits.ESTIMATED_JOBS_MAX)
+                .build();
+        session.call(SchedulingGrpc.getGetQueueMethod(), request)
+                .getJobsList()
+                .forEach(job -> byUid.put(job.getUid(), job.getExpectedStartMillis()));
+    }
+}

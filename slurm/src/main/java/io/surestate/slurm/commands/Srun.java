@@ -1,0 +1,338 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.api.StepProtocol;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.exec.RemoteCommand;
+import io.surestate.command.follow.OutputFollower;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.script.Script;
+import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.batch.Components;
+import io.surestate.slurm.batch.ContainerOptions;
+import io.surestate.slurm.batch.Distribution;
+import io.surestate.slurm.batch.ExportedEnvironment;
+import io.surestate.slurm.batch.MultiProgram;
+import io.surestate.slurm.batch.SbatchJob;
+import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.step.ExitGuard;
+import io.surestate.slurm.step.Immediate;
+import io.surestate.slurm.step.JobAllocation;
+import io.surestate.slurm.step.JobComponents;
+import io.surestate.slurm.step.SrunSignals;
+import io.surestate.slurm.step.Step;
+import io.surestate.slurm.submit.AttachedJob;
+import io.surestate.slurm.submit.InteractiveJob;
+import io.surestate.slurm.submit.JobInput;
+import io.surestate.slurm.submit.SlurmErrors;
+import io.surestate.slurm.submit.SlurmSubmission;
+import io.surestate.slurm.submit.Verbosity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Starts a step in the surrounding sbatch job, or else in a job of its own. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "Start tasks on the nodes of the surrounding sbatch job, or else as a new job.",
+            "Options: those of sbatch, and -l, -u, -K, -W, -r, -m, -O, -I, -X, --multi-prog, --task-prolog, --task-epilog, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon before options such as -n and another command separates components.",
+            "Containers: --container-image, --container-mounts, --container-workdir, --container-name, --container-env, --container-mount-home, --container-readonly, --container-remap-root, --container-entrypoint."
+        },
+        footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
+final class Srun extends SlurmCommand {
+
+    /** What the new job's own srun needs, beyond the job's variables. */
+    private static final List<String> STEP_OPTIONS = List.of(
+            "label",
+            "kill-on-bad-exit",
+            "output",
+            "error",
+            "open-mode",
+            "mpi",
+            "gpu-bind",
+            "input",
+            "wait",
+            "propagate",
+            "unbuffered",
+            "task-prolog",
+            "task-epilog",
+            "multi-prog",
+            "distribution",
+            "overcommit",
+            "job-name",
+            ContainerOptions.AS_TASKS);
+
+    Srun(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        return SlurmErrors.withExitCode(context.environment(), () -> launch(words));
+    }
+
+    private int launch(List<String> words) {
+        SlurmOptions options = Components.parseStep(words, context.environment().containsKey("SLURM_HET_SIZE"));
+        if (options.has("surestate-components")) {
+            JobAllocation.find(context.environment())
+                    .ifPresent(job ->
+                            JobComponents.read(job, connection).describe().forEach(context.out()::println));
+            return ExitCode.DONE;
+        }
+        if (options.get("mpi").equals(Optional.of("list"))) {
+            context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");
+            return ExitCode.DONE;
+        }
+        if (options.components().stream()
+                .anyMatch(component -> component.operands().isEmpty())) {
+            throw CliException.usage("COMMAND: missing (expected: a program and its arguments)");
+        }
+        Submitter submitter = Submitter.of(context, "srun");
+        SbatchOptions.completeForSrun(options, submitter);
+        if (needsOwnProcess(options)) {
+            context.caller().requireOwnProcess();
+        }
+        if (!context.environment().containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
+            log(options).listOptions();
+        }
+        Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
+                .filter(own -> options.get("jobid").map(own::hasId).orElse(true));
+        if (allocation.isPresent() || options.has("jobid")) {
+            options.refuse("image-pull-secret", "none within a job; give it to sbatch or salloc");
+        }
+        if (allocation.isPresent()) {
+            return new Step(context, connection, allocation.get(), options).run();
+        }
+        if (options.has("jobid")) {
+            refuseWhatOneCommandIgnores(options);
+            return enter(
+                    JobNumbers.toUid(options.get("jobid").orElseThrow()),
+                    options.get("nodelist").orElse(""),
+                    options,
+                    submitter);
+        }
+        if (context.environment().containsKey("SURESTATE_JOB_UID")) {
+            throw CliException.usage(
+                    "srun: called in a job whose tasks already run (expected: a job of sbatch; otherwise remove srun)");
+        }
+        options.components().forEach(component -> component.refuse("het-group", "none outside a job"));
+        if (options.has("pty") && options.count("ntasks").orElse(1) > 1) {
+            submitter.warn("--pty runs the command once; start the other tasks with srun from there");
+        }
+        try (Session session = connection.open()) {
+            SlurmSubmission submission = new SlurmSubmission(context, session);
+            return submission.needsContainerTasks(options, submitter)
+                    ? runInContainers(session, submission, options, submitter)
+                    : runAsJob(session, submission, options, submitter);
+        }
+    }
+
+    /** For the caller's terminal, its files, or its place in a job. */
+    private boolean needsOwnProcess(SlurmOptions options) {
+        return options.has("pty")
+                || options.has("jobid")
+                || options.get("input").filter(JobInput::isLocalFile).isPresent()
+                || context.environment().containsKey("SURESTATE_HOSTFILE");
+    }
+
+    private static void refuseWhatOneCommandIgnores(SlurmOptions options) {
+        String reason = ", because --jobid runs one command as ssctl job exec does";
+        Stream.of("ntasks", "nodes", "ntasks-per-node")
+                .filter(name -> !options.list(name).equals(List.of("1")))
+                .forEach(name -> options.refuse(name, "1" + reason));
+        Stream.of("input", "output", "error", "chdir", "multi-prog", "task-prolog", "task-epilog")
+                .forEach(name -> options.refuse(name, "none" + reason));
+        if (ExportedEnvironment.items(options).stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
+            options.refuse("export", "no variables" + reason);
+        }
+    }
+
+    private int runAsJob(Session session, SlurmSubmission submission, SlurmOptions options, Submitter submitter) {
+        if (new ContainerOptions(options, submitter).describeTasks()) {
+            options.put(ContainerOptions.AS_TASKS, "");
+        }
+        MultiProgram.of(options, context.caller()).ifPresent(file -> {
+            file.addTasksTo(options);
+            options.count("ntasks").ifPresent(file::requireTasks);
+        });
+        if (options.has("pty")) {
+            Stream.of("multi-prog", "task-prolog", "task-epilog")
+                    .forEach(name -> options.refuse(name, "none with --pty outside a job"));
+        } else {
+            options.put(SbatchJob.SRUN_JOB, "");
+        }
+        List<String> onTerminal = options.has("pty") ? oneCommand("srun", options, submitter) : List.of();
+        Script script = Script.of(
+                options.operands().get(0), options.has("pty") ? InteractiveJob.SCRIPT : SbatchJob.SRUN_SCRIPT);
+        Optional<JobInput> input = JobInput.open(context, options);
+        if (options.get("input").filter(JobInput::isLocalFile).isPresent()) {
+            options.remove("input");
+        }
+        List<String> arguments = commands(options.components(), submission.mode(), submitter);
+        options.remove("input");
+        input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
+        Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), log(options));
+        if (options.has("test-only")) {
+            return ExitCode.DONE;
+        }
+        AttachedJob attached = new AttachedJob(context, session, log(options), job);
+        return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
+            if (options.has("pty")) {
+                return enterOnceRunning(session, job, attached, onTerminal);
+            }
+            input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
+            if (attached.awaitStart().isEmpty()) {
+                return giveUp(submission, job);
+            }
+            SrunSignals signals = new SrunSignals(
+                    context,
+                    options,
+                    JobNumbers.of(job.getUid()) + ".0",
+                    number -> submission.signal(job, number),
+                    () -> submission.cancel(job, "srun was interrupted"));
+            signals.trap(submission.mode());
+            try {
+                OutputFollower.followFirstTask(context, session, job.getUid());
+            } finally {
+                // It is the cause if the job was cancelled before it had any output.
+                input.ifPresent(JobInput::rethrowFailure);
+            }
+            return signals.exitCode(attached.awaitEnd());
+        });
+    }
+
+    private int runInContainers(
+            Session session, SlurmSubmission submission, SlurmOptions options, Submitter submitter) {
+        Job.Builder request = submission.translateContainerTasks(
+                Script.of(options.operands().get(0), "#!/bin/sh\n"),
+                options,
+                options.has("pty") ? InteractiveJob.CONTAINER_COMMAND : options.operands(),
+                submitter);
+        TaskGroup.Builder group = request.getSpecBuilder().getGroupsBuilder(0);
+        SbatchJob.keepRequest(group.setLeader(options.has("pty") && group.getCount() > 1));
+        if (!options.has("output")) {
+            group.clearOutput();
+            OutputFollower.requireFollowable(group.getCount(), "more need --output");
+        }
+        Job job = submission.send(request, log(options));
+        if (options.has("test-only")) {
+            return ExitCode.DONE;
+        }
+        AttachedJob attached = new AttachedJob(context, session, log(options), job);
+        return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
+            if (options.has("pty")) {
+                return enterOnceRunning(session, job, attached, options.operands());
+            }
+            if (attached.awaitStart().isEmpty()) {
+                return giveUp(submission, job);
+            }
+            if (!options.has("output")) {
+                OutputFollower.followAllTasks(context, session, job.getUid());
+            }
+            return attached.awaitEnd();
+        });
+    }
+
+    private int enterOnceRunning(Session session, Job job, AttachedJob attached, List<String> command) {
+        InteractiveJob interactive = new InteractiveJob(context, session, job);
+        return interactive.awaitStart(connection, attached)
+                ? interactive.run(command, true)
+                : giveUp(new SlurmSubmission(context, session), job);
+    }
+
+    private int giveUp(SlurmSubmission submission, Job job) {
+        submission.cancel(job, "--immediate has passed");
+        return Immediate.refuse(context, "srun", "Unable to allocate resources");
+    }
+
+    private static void revoke(SlurmSubmission submission, Job job, AttachedJob attached) {
+        submission.cancel(job, "srun ended");
+        attached.announceRevocation();
+    }
+
+    private Verbosity log(SlurmOptions options) {
+        return new Verbosity("srun", options, context.err());
+    }
+
+    /** Runs the command once, as {@code job exec} does. */
+    private int enter(String job, String node, SlurmOptions options, Submitter submitter) {
+        List<String> command = oneCommand(StepProtocol.CONTAINER_PROGRAM + " srun", options, submitter);
+        try (Session session = connection.open()) {
+            return new RemoteCommand(context, session)
+                    .run(RemoteCommand.task(session.tenant(), job, node), command, true, options.has("pty"));
+        }
+    }
+
+    /** The command as one task of a job: itself, or for a container a step that {@code srun} starts there. */
+    private static List<String> oneCommand(String srun, SlurmOptions options, Submitter submitter) {
+        if (!ContainerOptions.areGiven(options)) {
+            return options.operands();
+        }
+        List<String> words = new ArrayList<>(List.of(srun.split(" ", -1)));
+        words.addAll(List.of("--overlap", "--nodes=1", "--ntasks=1", "--gpu-bind=none"));
+        Stream.of("pty", ContainerOptions.AS_TASKS).filter(options::has).forEach(name -> words.add("--" + name));
+        words.addAll(new ContainerOptions(options, submitter).removeForSrun());
+        words.add("--");
+        words.addAll(options.operands());
+        return words;
+    }
+
+    /** What the new job's own srun is to run. */
+    private static List<String> commands(List<SlurmOptions> components, SlurmMode mode, Submitter submitter) {
+        List<String> words = new ArrayList<>();
+        for (int at = 0; at < components.size(); at++) {
+            SlurmOptions component = components.get(at);
+            if (components.size() > 1) {
+                words.add("--het-group=" + at);
+            }
+            (at == 0
+                            ? STEP_OPTIONS
+                            : List.of(
+                                    "gpu-bind",
+                                    "output",
+                                    "error",
+                                    "open-mode",
+                                    "distribution",
+                                    "overcommit",
+                                    "task-prolog",
+                                    "task-epilog"))
+                    .forEach(name -> component
+                            .get(name)
+                            .ifPresent(value -> words.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
+            if (component.has("verbose")) {
+                words.add("--verbose");
+            }
+            if (Distribution.of(component).isArbitrary()) {
+                words.add("--nodelist=" + String.join(",", component.hostsInOrder("nodelist")));
+                component.get("ntasks").ifPresent(count -> words.add("--ntasks=" + count));
+            }
+            component
+                    .get("cpus-per-task")
+                    .filter(count -> mode.fillsCpusWithTasks())
+                    .ifPresent(count -> words.add("--cpus-per-task=" + count));
+            if (ContainerOptions.areGiven(component)) {
+                words.add("--" + ContainerOptions.OWN_JOB);
+                words.addAll(new ContainerOptions(component, submitter).removeForSrun());
+            }
+            boolean last = at == components.size() - 1;
+            if (last) {
+                words.add("--");
+            }
+            words.addAll(component.operands());
+            if (!last) {
+                words.add(Components.SEPARATOR);
+            }
+        }
+        return words;
+    }
+}

@@ -1,0 +1,136 @@
+package io.surestate.slurm.commands;
+
+import io.surestate.api.HostRanges;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskUsage;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.format.AccountingTable;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.job.MeasuredJob;
+import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.job.steps.StepId;
+import io.surestate.slurm.job.steps.StepLookup;
+import io.surestate.slurm.job.steps.StepRow;
+import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Shows what running jobs have used, and their running steps. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {"Show what running jobs have used so far.", "Options: -j, -a, -n, -p, -P, -o."},
+        footer = {"", "Examples:", "  ssctl slurm sstat -j 17 -o JobID,MaxRSS,AveCPU"})
+final class Sstat extends SlurmCommand {
+    static final OptionSyntax SYNTAX =
+            new OptionSyntax("jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert");
+    private static final String DEFAULT = "JobID,MaxRSS,MaxRSSNode,AveRSS,MinCPU,AveCPU,NTasks,ConsumedEnergy";
+
+    /** @param step empty on the line of the script, which has the usage of all steps */
+    private record Line(MeasuredJob job, Optional<StepRow> step) {}
+
+    Sstat(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream())
+                .toList());
+        List<String> ids = steps.stream().map(StepId::job).distinct().toList();
+        if (ids.isEmpty()) {
+            throw CliException.usage("job: missing (expected: -j with job ids)");
+        }
+        Columns<StepRow> ofSteps = StepRow.columns(context.caller().zone(), context.time()::millis, true);
+        Columns<Line> columns = columns()
+                .derive((column, line) -> line.step()
+                        .map(step -> ofSteps.has(column.name())
+                                ? ofSteps.get(column.name()).value().apply(step)
+                                : "")
+                        .orElseGet(() -> column.value().apply(line.job())));
+        AccountingTable<Line> table =
+                new AccountingTable<>(columns, options.get("format").orElse(DEFAULT), options);
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            boolean allSteps = options.has("allsteps") && cluster.mode().listsStepsUnasked();
+            if (allSteps || steps.stream().anyMatch(StepId::isNumbered)) {
+                StepLookup.prepare(context);
+            }
+            List<Line> running = MeasuredJob.find(session, cluster, ids).stream()
+                    .filter(job -> job.record().state() == SlurmState.RUNNING)
+                    .flatMap(job -> lines(job, steps, allSteps, new StepLookup(context, session, cluster)))
+                    .toList();
+            table.print(running, context.out());
+            if (running.isEmpty()) {
+                context.err().println("sstat: no steps running for job " + String.join(",", ids));
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    private static Stream<Line> lines(MeasuredJob job, List<StepId> ids, boolean allSteps, StepLookup lookup) {
+        boolean whole = ids.stream().anyMatch(id -> id.namesJobOf(job.record()) && !id.isNumbered());
+        List<StepRow> steps =
+                allSteps || ids.stream().anyMatch(StepId::isNumbered) ? lookup.of(job.record()) : List.of();
+        return Stream.concat(
+                whole ? Stream.of(new Line(job, Optional.empty())) : Stream.empty(),
+                steps.stream()
+                        .filter(step -> step.isRunning() && !step.isBatch())
+                        .filter(step -> ids.stream().anyMatch(id -> (allSteps || id.isNumbered()) && id.names(step)))
+                        .map(step -> new Line(job, Optional.of(step))));
+    }
+
+    private static Columns<MeasuredJob> columns() {
+        Columns<MeasuredJob> columns = new Columns<>();
+        columns.add("JobID", "JOBID", -12, job -> job.record().id() + ".batch");
+        columns.add("NodeList", "", 20, job -> HostRanges.of(job.record().nodes()));
+        columns.add("NTasks", "", 8, job -> job.record().total(task -> 1));
+        columns.add("MaxRSS", "", job -> ifMeasured(job.memoryPeaks(), peaks -> (peaks.getMax() >> 10) + "K"));
+        columns.add("AveRSS", "", job -> ifMeasured(job.memoryPeaks(), peaks -> (mean(peaks) >> 10) + "K"));
+        columns.add(
+                "MaxRSSNode",
+                "",
+                job -> job.tasks().stream()
+                        .max(Comparator.comparingLong(task -> task.getUsage().getMemoryPeakBytes()))
+                        .map(Task::getNode)
+                        .orElse(""));
+        columns.add(
+                "MinCPU",
+                "",
+                job -> ifMeasured(job.each(TaskUsage::getCpuMillis), times -> SlurmText.duration(times.getMin())));
+        columns.add(
+                "AveCPU",
+                "",
+                job -> ifMeasured(job.each(TaskUsage::getCpuMillis), times -> SlurmText.duration(mean(times))));
+        columns.add("ConsumedEnergy ConsumedEnergyRaw", "", 14, job -> {
+            long joules = job.each(usage -> usage.getEnergyJoules() + usage.getCpuEnergyJoules())
+                    .getSum();
+            return joules == 0 ? "" : Long.toString(joules);
+        });
+        columns.add(
+                "MaxVMSize AveVMSize MaxPages AvePages MaxDiskRead MaxDiskWrite AveDiskRead AveDiskWrite AveCPUFreq",
+                "",
+                job -> "");
+        return columns;
+    }
+
+    private static String ifMeasured(LongSummaryStatistics amounts, Function<LongSummaryStatistics, String> text) {
+        return amounts.getCount() == 0 ? "" : text.apply(amounts);
+    }
+
+    private static long mean(LongSummaryStatistics amounts) {
+        return amounts.getSum() / amounts.getCount();
+    }
+}

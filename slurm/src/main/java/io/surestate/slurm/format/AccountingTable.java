@@ -1,0 +1,50 @@
+package io.surestate.slurm.format;
+
+import io.surestate.command.input.Values;
+import io.surestate.slurm.options.SlurmOptions;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The output of sacct, sacctmgr, sshare and sstat: fixed widths under a rule, or fields between delimiters. Immutable. */
+public final class AccountingTable<T> {
+    private final List<Field<T>> fields;
+    private final SlurmOptions options;
+
+    private record Field<T>(Columns.Column<T> column, int width) {}
+
+    /** @param format such as {@code JobID,State%20} */
+    public AccountingTable(Columns<T> columns, String format, SlurmOptions options) {
+        this.fields =
+                Values.list(format).stream().map(item -> field(item, columns)).toList();
+        this.options = options;
+    }
+
+    private static <T> Field<T> field(String item, Columns<T> columns) {
+        String[] parts = item.split("%(?=-?[0-9]{1,4}$)", 2);
+        Columns.Column<T> column = columns.get(parts[0]);
+        return new Field<>(column, parts.length == 2 ? Integer.parseInt(parts[1]) : column.width());
+    }
+
+    public void print(List<T> rows, PrintStream out) {
+        if (!options.has("noheader")) {
+            out.println(line(field -> field.column().name()));
+            if (!isParsable()) {
+                out.println(line(field -> "-".repeat(Math.abs(field.width()))));
+            }
+        }
+        rows.forEach(row -> out.println(line(field -> field.column().text(row))));
+    }
+
+    private boolean isParsable() {
+        return options.has("parsable") || options.has("parsable2");
+    }
+
+    private String line(Function<Field<T>, String> text) {
+        String delimiter = isParsable() ? options.get("delimiter").orElse("|") : " ";
+        return fields.stream()
+                .map(field -> RowFormat.fit(text.apply(field), isParsable() ? 0 : field.width(), "+", field.column()))
+                .collect(Collectors.joining(delimiter, "", options.has("parsable2") ? "" : delimiter));
+    }
+}

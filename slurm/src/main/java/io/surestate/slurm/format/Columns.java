@@ -1,0 +1,129 @@
+package io.surestate.slurm.format;
+
+import io.surestate.command.input.Values;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The fields that a command can print of each row, by letter and by name. */
+public final class Columns<T> {
+    private static final Pattern NUMBER = Pattern.compile("[0-9]+");
+    private static final int SORTED_DIGITS = 20;
+    private final Map<String, Column<T>> byKey = new TreeMap<>();
+
+    /**
+     * Describes one field.
+     *
+     * @param width in sacct's table; negative = left-aligned
+     */
+    public record Column<T>(String name, String heading, int width, Function<T, Object> value) {
+        /** Control characters in names and comments must not reach other users' terminals. */
+        public String text(T row) {
+            return String.valueOf(value.apply(row)).replaceAll("\\p{Cc}", "?");
+        }
+
+        /** For JSON, which escapes control characters itself, and has an empty text for none. */
+        public String raw(T row) {
+            String text = String.valueOf(value.apply(row));
+            return text.equals("(null)") ? "" : text;
+        }
+    }
+
+    /**
+     * Adds a field.
+     *
+     * @param keys letters and names, separated by spaces; the case of names does not matter
+     */
+    public void add(String keys, String heading, int width, Function<T, Object> value) {
+        for (String key : keys.split(" ", -1)) {
+            byKey.put(normalize(key), new Column<>(key, heading, width, value));
+        }
+    }
+
+    public void add(String keys, String heading, Function<T, Object> value) {
+        add(keys, heading, 10, value);
+    }
+
+    /** Adds the fields of a part of each row. */
+    public <P> void addAll(Columns<P> ofPart, Function<T, P> part) {
+        ofPart.byKey.forEach((key, column) -> byKey.put(
+                key, new Column<>(column.name(), column.heading(), column.width(), part.andThen(column.value()))));
+    }
+
+    /** The same fields for other rows. */
+    public <R> Columns<R> derive(BiFunction<Column<T>, R, Object> value) {
+        Columns<R> derived = new Columns<>();
+        byKey.forEach((key, column) -> derived.byKey.put(
+                key, new Column<>(column.name(), column.heading(), column.width(), row -> value.apply(column, row))));
+        return derived;
+    }
+
+    public boolean has(String key) {
+        return byKey.containsKey(normalize(key));
+    }
+
+    /** The fields that have a letter: small letters first, as in Slurm's {@code %all}. */
+    List<Column<T>> withLetters() {
+        return byKey.values().stream()
+                .filter(column -> column.name().length() == 1)
+                .sorted(Comparator.comparing(
+                        column -> Character.isUpperCase(column.name().charAt(0))))
+                .toList();
+    }
+
+    private static String normalize(String key) {
+        return key.length() == 1 ? key : key.toLowerCase(Locale.ROOT);
+    }
+
+    public Column<T> get(String key) {
+        Column<T> column = byKey.get(normalize(key));
+        if (column == null) {
+            throw Values.bad(
+                    "format field",
+                    key,
+                    byKey.values().stream()
+                            .map(Column::name)
+                            .filter(name -> (name.length() == 1) == (key.length() == 1))
+                            .collect(Collectors.joining(", ")));
+        }
+        return column;
+    }
+
+    /** A line of scontrol, such as {@code JobId=17 JobName=train}, for keys that are separated by spaces. */
+    public String pairs(String keys, T row) {
+        return Stream.of(keys.split(" ", -1))
+                .map(key -> key + "=" + get(key).text(row))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Sorts by keys such as {@code t} or {@code -p}; numbers within texts compare by value. */
+    public List<T> sort(List<T> rows, List<String> keys) {
+        List<Comparator<T>> orders = new ArrayList<>();
+        for (String key : keys) {
+            Column<T> column = get(key.replaceFirst("^[-+]", ""));
+            IdentityHashMap<T, String> texts = new IdentityHashMap<>();
+            Comparator<T> next =
+                    Comparator.comparing(row -> texts.computeIfAbsent(row, absent -> sortable(column.text(row))));
+            orders.add(key.startsWith("-") ? next.reversed() : next);
+        }
+        return orders.stream()
+                .reduce(Comparator::thenComparing)
+                .map(order -> rows.stream().sorted(order).toList())
+                .orElse(rows);
+    }
+
+    public static String sortable(String text) {
+        return NUMBER.matcher(text)
+                .replaceAll(number ->
+                        "0".repeat(Math.max(0, SORTED_DIGITS - number.group().length())) + number.group());
+    }
+}

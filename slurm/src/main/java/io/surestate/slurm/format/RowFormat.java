@@ -1,0 +1,91 @@
+package io.surestate.slurm.format;
+
+import io.surestate.slurm.options.SlurmOptions;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The {@code --format} or {@code --Format} of squeue and sinfo. Immutable. */
+public final class RowFormat<T> {
+    private static final Pattern BY_LETTER = Pattern.compile("%(\\.?)-?([0-9]{0,4})(.?)([^%]*)");
+    private static final Pattern BY_NAME = Pattern.compile("([^,:]+)(?::(\\.?)([0-9]{0,4})([^,]*))?");
+    private final String prefix;
+    private final List<Field<T>> fields;
+
+    /** @param width negative = left-aligned, 0 = as long as the value */
+    private record Field<T>(Columns.Column<T> column, int width, String suffix) {}
+
+    public RowFormat(Columns<T> columns, SlurmOptions options, String defaultFormat) {
+        String format = options.get("format").orElse(defaultFormat);
+        prefix = options.has("Format") ? "" : format.split("%", -1)[0];
+        if (options.get("Format").orElse(format).matches(options.has("Format") ? "(?i)all" : "%all")) {
+            fields = all(columns);
+        } else {
+            fields = options.get("Format")
+                    .map(names -> byName(columns, names))
+                    .orElseGet(() -> byLetter(columns, format));
+        }
+    }
+
+    private static <T> List<Field<T>> all(Columns<T> columns) {
+        List<Columns.Column<T>> all = columns.withLetters();
+        return IntStream.range(0, all.size())
+                .mapToObj(at -> new Field<>(all.get(at), 0, at + 1 < all.size() ? "|" : ""))
+                .toList();
+    }
+
+    private static <T> List<Field<T>> byName(Columns<T> columns, String names) {
+        return BY_NAME.matcher(names)
+                .results()
+                .map(field -> field.group(2) == null
+                        ? new Field<>(columns.get(field.group(1)), -20, "")
+                        : new Field<>(
+                                columns.get(field.group(1)), width(field.group(2), field.group(3)), field.group(4)))
+                .toList();
+    }
+
+    private static <T> List<Field<T>> byLetter(Columns<T> columns, String format) {
+        return BY_LETTER
+                .matcher(format)
+                .results()
+                .map(field ->
+                        new Field<>(columns.get(field.group(3)), width(field.group(1), field.group(2)), field.group(4)))
+                .toList();
+    }
+
+    private static int width(String dot, String digits) {
+        return Integer.parseInt("0" + digits) * (dot.isEmpty() ? -1 : 1);
+    }
+
+    public List<Columns.Column<T>> columns() {
+        return fields.stream().map(Field::column).toList();
+    }
+
+    public void print(List<T> rows, boolean header, PrintStream out) {
+        if (header) {
+            out.println(line(Columns.Column::heading));
+        }
+        rows.forEach(row -> out.println(line(column -> column.text(row))));
+    }
+
+    private String line(Function<Columns.Column<T>, String> text) {
+        return fields.stream()
+                .map(field -> fit(text.apply(field.column()), field.width(), "", field.column()) + field.suffix())
+                .collect(Collectors.joining("", prefix, ""));
+    }
+
+    /** Pads or truncates. Job ids stay whole: they can be longer than Slurm's, and a part would name another job. */
+    static String fit(String text, int width, String truncationMark, Columns.Column<?> column) {
+        int missing = Math.abs(width) - text.codePointCount(0, text.length());
+        if (missing >= 0) {
+            return width < 0 ? text + " ".repeat(missing) : " ".repeat(missing) + text;
+        }
+        return width == 0 || column.heading().matches("JOBID|STEPID|ARRAY_JOB_ID")
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, Math.abs(width) - truncationMark.length()))
+                        + truncationMark;
+    }
+}

@@ -1,0 +1,96 @@
+package io.surestate.slurm.format;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintStream;
+import java.util.List;
+
+/** One object in the output of {@code --json}, in the conventions of Slurm's data_parser. Not thread-safe. */
+public final class SlurmJson {
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private final ObjectNode root = MAPPER.createObjectNode();
+
+    /** The release of Slurm whose forms a document has, by which readers tell them apart. */
+    public enum Version {
+        V23_02("23", "2", "23.02.0", "v0.0.39"),
+        V24_11("24", "11", "24.11.0", "v0.0.42");
+
+        private final String major;
+        private final String minor;
+        private final String release;
+        private final String parser;
+
+        Version(String major, String minor, String release, String parser) {
+            this.major = major;
+            this.minor = minor;
+            this.release = release;
+            this.parser = parser;
+        }
+    }
+
+    public static void print(String command, String key, List<SlurmJson> records, PrintStream out) {
+        print(command, Version.V24_11, key, records, out);
+    }
+
+    /** Prints the whole document, whose records are under {@code key}. */
+    public static void print(String command, Version version, String key, List<SlurmJson> records, PrintStream out) {
+        out.println(new SlurmJson()
+                .objects(key, records)
+                .put("meta/command", List.of(command))
+                .put("meta/slurm/cluster", SlurmConfig.CLUSTER_NAME)
+                .put("meta/slurm/version/major", version.major)
+                .put("meta/slurm/version/minor", version.minor)
+                .put("meta/slurm/version/micro", "0")
+                .put("meta/slurm/release", version.release)
+                .put("meta/plugin/data_parser", "data_parser/" + version.parser)
+                .put("errors", List.of())
+                .put("warnings", List.of())
+                .root
+                .toPrettyString());
+    }
+
+    /**
+     * Sets a text, number, boolean or list of these.
+     *
+     * @param path such as {@code time/start}
+     */
+    public SlurmJson put(String path, Object value) {
+        parent(path).set(key(path), MAPPER.valueToTree(value));
+        return this;
+    }
+
+    public SlurmJson putNull(String path) {
+        parent(path).putNull(key(path));
+        return this;
+    }
+
+    public SlurmJson objects(String path, List<SlurmJson> values) {
+        parent(path)
+                .putArray(key(path))
+                .addAll(values.stream().map(value -> value.root).toList());
+        return this;
+    }
+
+    /** A number that Slurm can also leave unset. */
+    public SlurmJson number(String path, long value) {
+        return number(path, true, value);
+    }
+
+    public SlurmJson number(String path, boolean set, long value) {
+        return put(path + "/set", set).put(path + "/infinite", false).put(path + "/number", set ? value : 0);
+    }
+
+    /** In minutes; 0 = unlimited. */
+    public SlurmJson limit(String path, long millis) {
+        return number(path, millis != 0, (millis + 59_999) / 60_000).put(path + "/infinite", millis == 0);
+    }
+
+    private ObjectNode parent(String path) {
+        int slash = path.lastIndexOf('/');
+        return slash < 0 ? root : root.withObject("/" + path.substring(0, slash));
+    }
+
+    private static String key(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+}

@@ -1,0 +1,48 @@
+package io.surestate.slurm.format;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.CoreShare;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceRequest;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.Resources;
+import java.util.List;
+import java.util.Map;
+
+/** Slurm's trackable resources of a whole job. */
+public record Tres(long millicores, long memoryBytes, long gpus) {
+    /** A device that its node does not list any more counts as a GPU. */
+    public static Tres of(List<Allocation> allocations, Map<String, NodeSpec> hardware) {
+        long millicores = 0;
+        long memory = 0;
+        long gpus = 0;
+        for (Allocation held : allocations) {
+            NodeSpec node = hardware.getOrDefault(held.getNode(), NodeSpec.getDefaultInstance());
+            millicores += held.getClaim().getCoresList().stream()
+                    .mapToLong(CoreShare::getMilli)
+                    .sum();
+            memory += held.getClaim().getMemoryBytes();
+            gpus += held.getClaim().getDevicesList().stream()
+                    .filter(share -> node.getDevicesList().stream()
+                            .noneMatch(device -> device.getOrdinal() == share.getOrdinal()
+                                    && device.getKind() != DeviceKind.DEVICE_KIND_GPU))
+                    .count();
+        }
+        return new Tres(millicores, memory, gpus);
+    }
+
+    public static long gpus(Resources resources) {
+        return resources.getDevicesList().stream()
+                .filter(request -> request.getKind() == DeviceKind.DEVICE_KIND_GPU)
+                .mapToLong(DeviceRequest::getCount)
+                .sum();
+    }
+
+    public Tres plus(Tres other) {
+        return new Tres(millicores + other.millicores, memoryBytes + other.memoryBytes, gpus + other.gpus);
+    }
+
+    public long cpus() {
+        return SlurmText.cpus(millicores);
+    }
+}

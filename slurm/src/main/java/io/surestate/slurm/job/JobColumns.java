@@ -1,0 +1,338 @@
+package io.surestate.slurm.job;
+
+import io.surestate.api.HostRanges;
+import io.surestate.api.JobClasses;
+import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.EnvVar;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskUsage;
+import io.surestate.command.input.Values;
+import io.surestate.command.script.DependencyList;
+import io.surestate.slurm.account.QosColumns;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.batch.FileNames;
+import io.surestate.slurm.batch.SbatchJob;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.format.Tres;
+import io.surestate.slurm.options.SlurmOptions;
+import java.time.ZoneId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/** The fields of jobs in squeue, sacct and scontrol. */
+public final class JobColumns {
+    private final Columns<JobRecord> columns = new Columns<>();
+    private final ToLongFunction<String> expectedStart;
+    private final LegacyWaitReasons reasons = new LegacyWaitReasons();
+    private final ZoneId zone;
+    private final LongSupplier now;
+    private final LongFunction<String> size;
+
+    private JobColumns(
+            SlurmOptions options,
+            ZoneId zone,
+            LongSupplier now,
+            LongFunction<String> duration,
+            String unknown,
+            ToLongFunction<String> expectedStart) {
+        this.zone = zone;
+        this.size = options.get("units", SlurmText::sizeIn)
+                .orElse(options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size);
+        this.expectedStart = expectedStart;
+        this.now = now;
+        identity();
+        status();
+        resources();
+        times(duration, unknown);
+        PortalColumns.addTo(columns);
+    }
+
+    /**
+     * Returns the fields of squeue.
+     *
+     * @param expectedStart of a pending job, by uid; 0 = unknown
+     */
+    public static Columns<JobRecord> ofQueue(
+            SlurmOptions options, ZoneId zone, LongSupplier now, ToLongFunction<String> expectedStart) {
+        Columns<JobRecord> columns =
+                new JobColumns(options, zone, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
+        RequestColumns.addTo(columns);
+        return columns;
+    }
+
+    public static Columns<JobRecord> ofAccounting(SlurmOptions options, ZoneId zone, long nowMillis) {
+        Columns<JobRecord> columns =
+                new JobColumns(options, zone, () -> nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
+        // Slurm's accounting knows no COMPLETING, and TorchX fails on it.
+        columns.add(
+                "T State JobState",
+                "STATE",
+                row -> row.state() == SlurmState.COMPLETING ? SlurmState.RUNNING : row.state());
+        columns.add(AccountingFields.EMPTY, "", row -> "");
+        columns.add("MaxRSSNode", "", row -> row.nodeOfMemoryPeak().orElse(""));
+        columns.add(
+                "ConsumedEnergy",
+                "",
+                row -> joules(row)
+                        .map(options.has("noconvert") ? String::valueOf : JobColumns::metric)
+                        .orElse(""));
+        columns.add(
+                "ConsumedEnergyRaw", "", row -> joules(row).map(String::valueOf).orElse(""));
+        columns.add(
+                "MaxRSS",
+                "",
+                row -> row.usage().stream()
+                        .filter(usage -> usage.getMeasuredMillis() > 0)
+                        .map(TaskUsage::getMemoryPeakBytes)
+                        .max(Long::compare)
+                        .map(options.get("units", SlurmText::sizeIn).orElse(bytes -> (bytes >> 10) + "K")::apply)
+                        .orElse(""));
+        columns.add(
+                "TotalCPU",
+                "",
+                row -> row.usage().stream()
+                        .map(TaskUsage::getCpuMillis)
+                        .reduce(Long::sum)
+                        .map(SlurmText::duration)
+                        .orElse(""));
+        return columns;
+    }
+
+    /** The job's class, or its pools, or else the partition that its script named, which has no effect on placement. */
+    public static String partition(JobRecord row) {
+        if (!row.job().getSpec().getJobClass().isEmpty()) {
+            return row.job().getSpec().getJobClass();
+        }
+        if (row.group().getPoolsCount() > 0) {
+            return String.join(",", row.group().getPoolsList());
+        }
+        return row.group().getEnvList().stream()
+                .filter(variable -> variable.getName().equals("SLURM_JOB_PARTITION"))
+                .map(EnvVar::getValue)
+                .findFirst()
+                .orElse("all");
+    }
+
+    static String qos(JobRecord row) {
+        String name = row.job().getSpec().getQos();
+        return name.isEmpty() ? QosColumns.NORMAL : JobClasses.slurmName(name);
+    }
+
+    private void identity() {
+        columns.add("i JobID JobArrayID", "JOBID", -12, JobRecord::id);
+        columns.add("A JobIDRaw", "JOBID", -12, JobRecord::number);
+        columns.add("F ArrayJobID", "ARRAY_JOB_ID", JobRecord::arrayId);
+        columns.add(
+                "K ArrayTaskID",
+                "ARRAY_TASK_ID",
+                row -> row.index().isEmpty() ? "N/A" : row.index().replaceAll("[\\[\\]]", ""));
+        columns.add("j Name JobName", "NAME", row -> ClusterQueries.nameOf(row.job()));
+        columns.add("SurestateName", "SURESTATE_NAME", 30, row -> row.job().getName());
+        columns.add("u User UserName UserId", "USER", 9, JobRecord::user);
+        columns.add("a Account", "ACCOUNT", row -> row.job().getTenant());
+        columns.add("P Partition", "PARTITION", JobColumns::partition);
+        columns.add("q QOS", "QOS", JobColumns::qos);
+        columns.add("Cluster", "CLUSTER", row -> SlurmConfig.CLUSTER_NAME);
+        columns.add(
+                "k Comment",
+                "COMMENT",
+                row -> SbatchJob.annotation(row.job(), SbatchJob.COMMENT).orElse("(null)"));
+        columns.add(
+                "o Command",
+                "COMMAND",
+                row -> SbatchJob.annotation(row.job(), SbatchJob.COMMAND)
+                        .orElseGet(() -> row.group().getCommandList().stream()
+                                .findFirst()
+                                .orElse("(null)")));
+        columns.add("Z WorkDir", "WORK_DIR", 20, JobColumns::directory);
+        columns.add("StdOut", "STDOUT", 20, row -> file(row, row.group().getOutput()));
+        columns.add(
+                "StdErr",
+                "STDERR",
+                20,
+                row -> file(
+                        row,
+                        row.group().getError().isEmpty()
+                                ? row.group().getOutput()
+                                : row.group().getError()));
+    }
+
+    private void status() {
+        columns.add("T State JobState", "STATE", JobRecord::shownState);
+        columns.add("t StateCompact", "ST", row -> row.shownState().code);
+        columns.add("r Reason", "REASON", row -> row.reason(reasons));
+        columns.add(
+                "R ReasonList",
+                "NODELIST(REASON)",
+                row -> row.nodes().isEmpty() ? "(" + row.reason(reasons) + ")" : HostRanges.of(row.nodes()));
+        columns.add("N NodeList", "NODELIST", 15, row -> HostRanges.of(row.nodes()));
+        columns.add(
+                "B BatchHost",
+                "EXEC_HOST",
+                row -> row.nodes().stream().findFirst().orElse("n/a"));
+        columns.add("p Q Priority PriorityLong", "PRIORITY", JobRecord::priority);
+        columns.add("E Dependency", "DEPENDENCY", row -> SlurmText.orNull(DependencyList.describe(row.job())));
+        columns.add("Restarts RestartCnt", "RESTART_COUNT", row -> row.run().restarts());
+        columns.add("ExitCode DerivedExitCode DerivedEC exit_code", "EXIT_CODE", 8, JobRecord::exitCode);
+    }
+
+    private void resources() {
+        columns.add("D NumNodes NNodes AllocNodes ReqNodes", "NODES", 8, JobRecord::nodeCount);
+        columns.add("C NumCPUs NCPUS AllocCPUS", "CPUS", JobColumns::cpus);
+        columns.add("ReqCPUS", "CPUS", row -> row.requested().cpus());
+        columns.add(
+                "c MinCPUs",
+                "MIN_CPUS",
+                row -> SlurmText.cpus(row.group().getResources().getCpuMillicores()));
+        columns.add(
+                "NumTasks NTasks",
+                "TASKS",
+                8,
+                row -> SbatchJob.annotation(row.job(), SbatchJob.TASKS).orElse(Long.toString(row.total(task -> 1))));
+        columns.add(
+                "m MinMemory MinMemoryNode",
+                "MIN_MEMORY",
+                row -> size.apply(row.group().getResources().getMemoryBytes()));
+        columns.add("ReqMem", "", row -> size.apply(row.requested().memoryBytes()));
+        columns.add(
+                "b Gres tres-per-node TresPerNode",
+                "TRES_PER_NODE",
+                row -> row.requested().gpus() == 0
+                        ? "N/A"
+                        : "gres:gpu:" + Tres.gpus(row.group().getResources()));
+        columns.add("TRES tres-alloc AllocTRES", "TRES_ALLOC", row -> tres(row.allocated(), row));
+        columns.add("ReqTRES", "TRES_ALLOC", row -> tres(row.requested(), row));
+        columns.add(
+                "f Feature Features Constraints",
+                "FEATURES",
+                row -> SlurmText.orNull(String.join("&", row.group().getNodeSelectorList())));
+    }
+
+    private void times(LongFunction<String> duration, String unknown) {
+        columns.add("M TimeUsed Elapsed RunTime", "TIME", row -> duration.apply(row.elapsedMillis(now.getAsLong())));
+        columns.add("ElapsedRaw", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000);
+        columns.add("CPUTime", "", row -> duration.apply(row.elapsedMillis(now.getAsLong()) * cpus(row)));
+        columns.add("CPUTimeRAW", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000 * cpus(row));
+        columns.add("l Timelimit", "TIME_LIMIT", row -> limit(row) == 0 ? "UNLIMITED" : duration.apply(limit(row)));
+        columns.add(
+                "L TimeLeft",
+                "TIME_LEFT",
+                row -> limit(row) == 0 ? "UNLIMITED" : duration.apply(limit(row) - row.elapsedMillis(now.getAsLong())));
+        columns.add(
+                "V Submit SubmitTime",
+                "SUBMIT_TIME",
+                19,
+                row -> SlurmText.time(row.run().submitMillis(), zone, unknown));
+        columns.add(
+                "S Start StartTime",
+                "START_TIME",
+                19,
+                row -> SlurmText.time(
+                        Math.max(
+                                row.run().startMillis(),
+                                expectedStart.applyAsLong(row.job().getUid())),
+                        zone,
+                        unknown));
+        columns.add(
+                "Eligible EligibleTime",
+                "ELIGIBLE_TIME",
+                19,
+                row -> SlurmText.time(row.eligibleMillis(), zone, unknown));
+        columns.add("AccrueTime", "ACCRUE_TIME", 19, columns.get("Eligible").value());
+        columns.add(
+                "Deadline",
+                "DEADLINE",
+                19,
+                row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, "N/A"));
+        columns.add("TimelimitRaw", "", row -> limit(row) == 0 ? "UNLIMITED" : Values.divideUp(limit(row), 60_000));
+        columns.add("PendingTime", "PENDING_TIME", row -> waited(row, row.run().submitMillis()) / 1_000);
+        columns.add("Planned Reserved", "", row -> duration.apply(waited(row, row.eligibleMillis())));
+        columns.add("PlannedCPU ResvCPU", "", row -> duration.apply(1_000 * plannedCpuSeconds(row)));
+        columns.add("PlannedCPURAW ResvCPURAW", "", this::plannedCpuSeconds);
+        columns.add("Suspended", "", row -> duration.apply(0));
+        columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), zone, unknown));
+        columns.add(
+                "e EndTime",
+                "END_TIME",
+                19,
+                row -> SlurmText.time(
+                        row.state() == SlurmState.RUNNING && limit(row) > 0
+                                ? now.getAsLong() + limit(row) - row.elapsedMillis(now.getAsLong())
+                                : row.run().endMillis(),
+                        zone,
+                        unknown));
+    }
+
+    /** Of devices and CPUs; empty if neither was measured. */
+    private static Optional<Long> joules(JobRecord row) {
+        return row.usage().stream()
+                .map(usage -> usage.getEnergyJoules() + usage.getCpuEnergyJoules())
+                .reduce(Long::sum)
+                .filter(sum -> sum > 0);
+    }
+
+    /** Such as {@code 950} or {@code 1.25K}. */
+    private static String metric(long amount) {
+        int power = (Long.toString(amount).length() - 1) / 3;
+        return power == 0
+                ? Long.toString(amount)
+                : String.format(Locale.ROOT, "%.2f%c", amount / Math.pow(1_000, power), "KMGTPE".charAt(power - 1));
+    }
+
+    /** The time until the run's start; none if {@code sinceMillis} is 0. */
+    private long waited(JobRecord row, long sinceMillis) {
+        JobRun run = row.run();
+        long until = run.startMillis() == 0 ? run.endMillis() : run.startMillis();
+        return sinceMillis == 0 ? 0 : Math.max(0, (until == 0 ? now.getAsLong() : until) - sinceMillis);
+    }
+
+    private long plannedCpuSeconds(JobRecord row) {
+        return waited(row, row.eligibleMillis()) / 1_000 * row.requested().cpus();
+    }
+
+    /** A job that has only a deadline may run until then. */
+    private static long limit(JobRecord row) {
+        JobSpec spec = row.job().getSpec();
+        return spec.getTimeLimitMillis() == 0
+                        && spec.getDeadlineMillis() > 0
+                        && row.run().startMillis() > 0
+                ? Math.max(1, spec.getDeadlineMillis() - row.run().startMillis())
+                : spec.getTimeLimitMillis();
+    }
+
+    private static long cpus(JobRecord row) {
+        return row.allocated().cpus();
+    }
+
+    private String tres(Tres amounts, JobRecord row) {
+        return "cpu=" + amounts.cpus() + ",mem=" + size.apply(amounts.memoryBytes()) + ",node=" + row.nodeCount()
+                + (amounts.gpus() == 0 ? "" : ",gres/gpu=" + amounts.gpus());
+    }
+
+    private static String directory(JobRecord row) {
+        return row.group().getWorkingDir().isEmpty()
+                ? row.group().getSubmitDir()
+                : row.group().getWorkingDir();
+    }
+
+    private static String file(JobRecord row, String pattern) {
+        String name = FileNames.expand(
+                pattern,
+                Map.of(
+                        "j",
+                        JobNumbers.of(row.job().getUid()),
+                        "A",
+                        row.arrayId(),
+                        "a",
+                        row.index(),
+                        "x",
+                        ClusterQueries.nameOf(row.job())));
+        return name.isEmpty() || name.startsWith("/") || directory(row).isEmpty() ? name : directory(row) + "/" + name;
+    }
+}

@@ -1,0 +1,229 @@
+package io.surestate.slurm.job;
+
+import io.surestate.api.BatchSupervisor;
+import io.surestate.api.HostRanges;
+import io.surestate.api.SubmitterIds;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.CoreShare;
+import io.surestate.api.v1.DeviceShare;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.batch.SbatchJob;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.options.SlurmOptions;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The lines of {@code scontrol show job}. */
+public final class JobDetails {
+    private static final String NOT_SET = "N/A";
+
+    private final Columns<JobRecord> columns;
+    private final SlurmMode mode;
+    private final boolean perNode;
+
+    public JobDetails(SlurmOptions options, ZoneId zone, long nowMillis, SlurmMode mode) {
+        this.columns = JobColumns.ofAccounting(options, zone, nowMillis);
+        this.mode = mode;
+        this.perNode = options.has("details");
+        addIdentity();
+        addTimes(zone);
+        addRequests();
+    }
+
+    public List<String> lines(JobRecord row) {
+        boolean throttled = row.job().getSpec().getArray().getMaxRunning() > 0;
+        String array = row.index().isEmpty() ? "" : "ArrayJobId ArrayTaskId " + (throttled ? "ArrayTaskThrottle " : "");
+        Stream<String> before = Stream.of(
+                "JobId " + array + "JobName",
+                "UserId GroupId SurestateName",
+                "Priority Nice Account QOS",
+                "JobState Reason Dependency",
+                "Requeue Restarts BatchFlag ExitCode",
+                "RunTime TimeLimit TimeMin",
+                "SubmitTime EligibleTime",
+                "StartTime EndTime Deadline",
+                "Partition",
+                "ReqNodeList ExcNodeList",
+                "NodeList",
+                "BatchHost",
+                "NumNodes NumCPUs NumTasks CPUs/Task",
+                "TRES",
+                "NtasksPerN:B:S:C");
+        Stream<String> after = Stream.of(
+                "MinCPUsNode " + memoryKeys(row) + " MinTmpDiskNode",
+                "Features",
+                "OverSubscribe Contiguous Licenses",
+                "Command",
+                "WorkDir",
+                "Comment",
+                "StdErr",
+                "StdIn",
+                "StdOut",
+                "TresPerNode");
+        return Stream.of(
+                        before.map(keys -> columns.pairs(keys, row)),
+                        perNode ? nodeLines(row) : Stream.<String>empty(),
+                        after.map(keys -> columns.pairs(keys, row)))
+                .flatMap(part -> part)
+                .toList();
+    }
+
+    private String memoryKeys(JobRecord row) {
+        if (option(row, "mem-per-cpu").isEmpty()) {
+            return "MinMemoryNode";
+        }
+        return mode.showsJobAsSlurm() ? "MinMemoryCPU" : "MinMemoryNode MinMemoryCPU";
+    }
+
+    private void addIdentity() {
+        columns.add("JobId", "", JobRecord::number);
+        columns.add(
+                "ArrayTaskThrottle", "", row -> row.job().getSpec().getArray().getMaxRunning());
+        if (mode.showsJobAsSlurm()) {
+            columns.add(
+                    "UserId",
+                    "",
+                    row -> row.user()
+                            + SubmitterIds.of(row.group())
+                                    .map(ids -> "(" + ids.uid() + ")")
+                                    .orElse(""));
+        }
+        columns.add(
+                "GroupId",
+                "",
+                row -> SubmitterIds.of(row.group())
+                        .map(ids -> Long.toString(ids.gid()))
+                        .orElse(NOT_SET));
+        Function<JobRecord, Object> accounted = columns.get("JobState").value();
+        columns.add(
+                "JobState",
+                "",
+                row -> mode.showsJobAsSlurm() || row.shownState() == SlurmState.SPECIAL_EXIT
+                        ? row.shownState()
+                        : accounted.apply(row));
+        columns.add("Requeue", "", row -> flag(row, !BatchSupervisor.forbidsRequeue(row.group())));
+        columns.add("BatchFlag", "", row -> flag(row, !BatchSupervisor.isAttached(row.group())));
+        columns.add(
+                "StdIn",
+                "",
+                row -> row.job().getRedacted()
+                        ? NOT_SET
+                        : BatchSupervisor.input(row.group()).orElse("/dev/null"));
+    }
+
+    /** The command of another user's job is hidden. */
+    private static String flag(JobRecord row, boolean set) {
+        if (row.job().getRedacted()) {
+            return NOT_SET;
+        }
+        return set ? "1" : "0";
+    }
+
+    private void addTimes(ZoneId zone) {
+        columns.add("TimeMin", "", row -> {
+            long millis = row.job().getSpec().getMinTimeLimitMillis();
+            return millis == 0 ? NOT_SET : SlurmText.duration(millis);
+        });
+        columns.add("Deadline", "", row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, NOT_SET));
+    }
+
+    private void addRequests() {
+        columns.add("ReqNodeList", "", row -> SlurmText.orNull(requiredNodes(row)));
+        columns.add(
+                "ExcNodeList",
+                "",
+                row -> SlurmText.orNull(columns.get("ExcNodes").raw(row)));
+        columns.add("CPUs/Task", "", row -> option(row, "cpus-per-task").orElseGet(() -> cpusPerTask(row)));
+        columns.add(
+                "NtasksPerN:B:S:C", "", row -> option(row, "ntasks-per-node").orElse("0") + ":0:*:*");
+        columns.add(
+                "MinCPUsNode",
+                "",
+                row -> option(row, "mincpus")
+                        .orElseGet(() -> columns.get("MinCPUs").text(row)));
+        columns.add("MinMemoryCPU", "", row -> size(row, "mem-per-cpu").orElse("0"));
+        columns.add("MinTmpDiskNode", "", row -> size(row, "tmp").orElse("0"));
+        Function<JobRecord, Object> allocated = columns.get("MinMemoryNode").value();
+        columns.add(
+                "MinMemoryNode",
+                "",
+                row -> size(row, "mem")
+                        .filter(asked -> mode.showsJobAsSlurm())
+                        .map(Object.class::cast)
+                        .orElseGet(() -> allocated.apply(row)));
+        Function<JobRecord, Object> sharing = columns.get("OverSubscribe").value();
+        columns.add("OverSubscribe", "", row -> option(row, "oversubscribe").isPresent() ? "YES" : sharing.apply(row));
+        columns.add("Contiguous", "", row -> option(row, "contiguous").isPresent() ? 1 : 0);
+    }
+
+    private static String cpusPerTask(JobRecord row) {
+        return SbatchJob.annotation(row.job(), SbatchJob.TASKS).isPresent()
+                ? "1"
+                : Long.toString(SlurmText.cpus(row.group().getResources().getCpuMillicores()));
+    }
+
+    private static String requiredNodes(JobRecord row) {
+        return HostRanges.of(row.group().getNodeSelectorList().stream()
+                .filter(condition -> condition.startsWith("name="))
+                .flatMap(condition -> Stream.of(condition.split("\\|", -1)))
+                .map(term -> term.replaceFirst("^name=", ""))
+                .toList());
+    }
+
+    /** An option of the submission, as sbatch has recorded it. */
+    private static Optional<String> option(JobRecord row, String name) {
+        return SbatchJob.annotation(row.job(), "slurm/" + name);
+    }
+
+    private static Optional<String> size(JobRecord row, String name) {
+        return option(row, name)
+                .filter(mebibytes -> mebibytes.matches("[0-9]{1,12}"))
+                .map(mebibytes -> SlurmText.size(Long.parseLong(mebibytes) * Values.MEBIBYTE));
+    }
+
+    private static Stream<String> nodeLines(JobRecord row) {
+        if (row.state() != SlurmState.RUNNING && row.state() != SlurmState.COMPLETING) {
+            return Stream.empty();
+        }
+        Map<String, List<Claim>> claims = new LinkedHashMap<>();
+        row.allocations().stream()
+                .filter(held -> held.getState() != AllocationState.ALLOCATION_STATE_RELEASED)
+                .forEach(held -> claims.computeIfAbsent(held.getNode(), absent -> new ArrayList<>())
+                        .add(held.getClaim()));
+        return claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue()));
+    }
+
+    private static String nodeLine(String node, List<Claim> claims) {
+        List<Integer> cores = claims.stream()
+                .flatMap(claim -> claim.getCoresList().stream())
+                .map(CoreShare::getCoreId)
+                .toList();
+        List<Integer> devices = claims.stream()
+                .flatMap(claim -> claim.getDevicesList().stream())
+                .map(DeviceShare::getOrdinal)
+                .distinct()
+                .toList();
+        return "  Nodes=" + node + " CPU_IDs=" + ranges(cores) + " Mem="
+                + claims.stream().mapToLong(Claim::getMemoryBytes).sum() / Values.MEBIBYTE + " GRES="
+                + (devices.isEmpty() ? "" : "gpu:" + devices.size() + "(IDX:" + ranges(devices) + ")");
+    }
+
+    /** Such as {@code 0-3,8}. */
+    private static String ranges(List<Integer> numbers) {
+        return HostRanges.of(numbers.stream()
+                        .sorted()
+                        .distinct()
+                        .map(number -> "n" + number)
+                        .toList())
+                .replaceAll("[n\\[\\]]", "");
+    }
+}

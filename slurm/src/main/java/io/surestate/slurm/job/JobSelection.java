@@ -1,0 +1,246 @@
+package io.surestate.slurm.job;
+
+import io.surestate.api.IndexSet;
+import io.surestate.api.JobNumbers;
+import io.surestate.api.Names;
+import io.surestate.api.v1.ArrayStatus;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Selects jobs by the ids and filters that squeue, sacct, scancel and scontrol share. */
+public final class JobSelection {
+    private static final Pattern ELEMENTS = Pattern.compile("([0-9]+)_\\[([0-9,:-]+)(?:%[0-9]+)?]");
+    /** A number with an optional index or component, and an optional step. */
+    private static final Pattern SLURM_ID = Pattern.compile("[0-9]+([_+][0-9]+)?(\\.\\w+)?");
+
+    private final ClusterQueries cluster;
+    private final SlurmOptions options;
+    private final UserFilter users;
+
+    public JobSelection(ClusterQueries cluster, SlurmOptions options) {
+        this.cluster = cluster;
+        this.options = options;
+        this.users = new UserFilter(cluster);
+    }
+
+    /** Splits lists of ids, expands {@code 17_[1-3]} and drops {@code .batch}. */
+    public static List<String> ids(List<String> words) {
+        return idsWithSteps(words).stream()
+                .map(id -> id.replaceFirst("\\.batch$", ""))
+                .distinct()
+                .toList();
+    }
+
+    public static List<String> idsWithSteps(List<String> words) {
+        return words.stream()
+                .map(word -> ELEMENTS.matcher(word)
+                        .replaceAll(array -> indices(array.group(2))
+                                .mapToObj(index -> array.group(1) + "_" + index)
+                                .collect(Collectors.joining(","))))
+                .flatMap(word -> Values.list(word).stream())
+                .map(id -> id.replaceFirst("_\\*$", ""))
+                .distinct()
+                .toList();
+    }
+
+    private static IntStream indices(String text) {
+        try {
+            return text.isEmpty() ? IntStream.empty() : IndexSet.parse(text).stream();
+        } catch (IllegalArgumentException malformed) {
+            throw Values.bad("indices", text, "such as 1-3,7");
+        }
+    }
+
+    public static CliException invalidId(String id) {
+        return CliException.refused("NOT_FOUND: Invalid job id specified: " + id);
+    }
+
+    /** The jobs with these ids, and the elements of those that are arrays. Unknown numbers and uids are left out. */
+    public List<Job> byId(List<String> ids, boolean finishedElements) {
+        return withElements(ids.stream().flatMap(id -> find(id).stream()), finishedElements);
+    }
+
+    /** As {@link #byId}, but if there is only one id, its job must exist. */
+    public List<Job> require(List<String> ids, boolean finishedElements) {
+        return ids.size() == 1
+                ? withElements(
+                        Stream.of(cluster.jobs().find(ids.get(0)).orElseThrow(() -> invalidId(ids.get(0)))),
+                        finishedElements)
+                : byId(ids, finishedElements);
+    }
+
+    private List<Job> withElements(Stream<GetJobResponse> found, boolean finishedElements) {
+        Map<String, Job> jobs = new LinkedHashMap<>();
+        found.map(GetJobResponse::getJob).forEach(job -> {
+            jobs.put(job.getUid(), job);
+            if (isArray(job)) {
+                elementJobs(job, finishedElements).forEach(element -> jobs.put(element.getUid(), element));
+            }
+        });
+        return List.copyOf(jobs.values());
+    }
+
+    /** A word that is no id may be a job's name; otherwise it is a usage error. */
+    private Optional<GetJobResponse> find(String id) {
+        Optional<GetJobResponse> job = cluster.jobs().find(id);
+        if (job.isEmpty() && !SLURM_ID.matcher(JobNumbers.of(id)).matches()) {
+            throw Values.bad("job", id, "an id such as 17 or 17_3, or the name that ssctl shows");
+        }
+        return job;
+    }
+
+    /** The live jobs and, on request, those that have finished since then. */
+    public List<Job> since(long millis, boolean finishedToo) {
+        return cluster.jobs()
+                .list("", finishedToo)
+                .takeWhile(
+                        job -> !SlurmState.of(job).isFinal() || job.getStatus().getFinishedMillis() >= millis)
+                .toList();
+    }
+
+    public static boolean isArray(Job job) {
+        return job.getSpec().hasArray() && !job.hasElement();
+    }
+
+    /** The lines for those of these jobs that pass the filters. */
+    public List<JobRecord> records(List<Job> jobs, boolean finishedElements) {
+        return lines(jobs, finishedElements).filter(filter()).toList();
+    }
+
+    /** The lines of sacct: of each job the last run that passes the window and the filters, or with {@code -D} all. */
+    public List<JobRecord> runs(List<Job> jobs, TimeWindow window) {
+        Predicate<JobRecord> onNodes = nodeFilter();
+        return lines(jobs, true)
+                .filter(this::isWanted)
+                .map(line -> line.runs().stream()
+                        .filter(row -> window.contains(row.run()) && onNodes.test(row))
+                        .toList())
+                .flatMap(runs -> runs.stream().skip(options.has("duplicates") ? 0 : Math.max(0, runs.size() - 1)))
+                .toList();
+    }
+
+    private Stream<JobRecord> lines(List<Job> jobs, boolean finishedElements) {
+        return jobs.stream()
+                .flatMap(job ->
+                        isArray(job) ? withoutJob(job, finishedElements) : Stream.of(new JobRecord(job, "", cluster)));
+    }
+
+    /** The elements that are queued, and on request those that were cancelled while queued. */
+    private Stream<JobRecord> withoutJob(Job array, boolean finishedElements) {
+        Stream<JobRecord> queued = elements(array, array.getStatus().getArray().getQueued());
+        if (!finishedElements || array.getStatus().getArray().getCancelled() == 0) {
+            return queued;
+        }
+        IndexSet withJob = IndexSet.of(
+                elementJobs(array, true).mapToInt(job -> job.getElement().getIndex()));
+        Job.Builder cancelled = array.toBuilder();
+        cancelled.getStatusBuilder().setPhase(JobPhase.JOB_PHASE_CANCELLED).clearTermination();
+        return Stream.concat(
+                queued,
+                elements(cancelled.build(), cancelledInQueue(array, withJob).toString()));
+    }
+
+    /** Once elements have left the history, only those that the array itself lists are known to have been cancelled. */
+    public static IndexSet cancelledInQueue(Job array, IndexSet withJob) {
+        ArrayStatus status = array.getStatus().getArray();
+        IndexSet rest = IndexSet.parse(array.getSpec().getArray().getIndices())
+                .minus(IndexSet.parse(status.getQueued()))
+                .minus(withJob);
+        return rest.size() <= status.getCancelled()
+                ? rest
+                : IndexSet.parse(status.getFailed() == 0 ? status.getUnsuccessful() : "")
+                        .minus(withJob);
+    }
+
+    private Stream<JobRecord> elements(Job array, String indices) {
+        if (options.has("array") || indices.isEmpty()) {
+            return indices(indices).mapToObj(index -> new JobRecord(array, Integer.toString(index), cluster));
+        }
+        int limit = array.getSpec().getArray().getMaxRunning();
+        return Stream.of(new JobRecord(array, "[" + indices + (limit > 0 ? "%" + limit : "") + "]", cluster));
+    }
+
+    private Stream<Job> elementJobs(Job array, boolean finishedToo) {
+        return cluster.jobs()
+                .list(array.getName(), finishedToo)
+                .filter(job -> job.getElement().getArrayUid().equals(array.getUid()));
+    }
+
+    public Predicate<JobRecord> filter() {
+        List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
+        Predicate<JobRecord> onNodes = nodeFilter();
+        return row -> (states.contains(row.state()) || states.contains(row.shownState()))
+                && isWanted(row)
+                && onNodes.test(row);
+    }
+
+    /** Refuses the unknown nodes of {@code --nodelist}, or warns of them. It is not for sacct, whose jobs may have run on removed nodes. */
+    public void checkNodes(Consumer<String> warnings) {
+        Set<String> addresses = new HashSet<>();
+        List<String> unknown =
+                new ArrayList<>(options.readingFilesOf(cluster.caller()).hosts("nodelist"));
+        if (!unknown.isEmpty()) {
+            cluster.hardware().values().forEach(node -> addresses.add(node.getAddress()));
+            unknown.removeIf(name -> cluster.hardware().containsKey(name) || addresses.contains(name));
+        }
+        if (unknown.isEmpty()) {
+            return;
+        }
+        String first = unknown.get(0);
+        String problem = "Invalid node name " + (first.matches("[\\w.:-]+") ? first : Names.shown(first));
+        if (cluster.mode().refusesUnknownNode()) {
+            throw CliException.refused("NOT_FOUND: " + problem);
+        }
+        warnings.accept(problem + (unknown.size() > 1 ? " and " + (unknown.size() - 1) + " more" : "") + ", ignored");
+    }
+
+    /** A job's variables name its nodes by their addresses. */
+    private Stream<String> nodesAt(String address) {
+        return cluster.hardware().entrySet().stream()
+                .filter(node -> node.getValue().getAddress().equals(address))
+                .map(Map.Entry::getKey);
+    }
+
+    private Predicate<JobRecord> nodeFilter() {
+        Set<String> nodes = options.readingFilesOf(cluster.caller()).hosts("nodelist").stream()
+                .flatMap(name -> cluster.hardware().containsKey(name)
+                        ? Stream.of(name)
+                        : Stream.concat(Stream.of(name), nodesAt(name)))
+                .collect(Collectors.toSet());
+        return row -> !options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains);
+    }
+
+    /** The filters that hold for all runs of a job or for none. */
+    private boolean isWanted(JobRecord row) {
+        return (!options.has("me") || cluster.isMine(row.job()))
+                && allows("user", user -> users.owns(user, row.job()))
+                && allows("name", ClusterQueries.nameOf(row.job())::equals)
+                && allows(
+                        "account",
+                        name -> Names.ofAccount(name).equals(row.job().getTenant()))
+                && allows("qos", JobColumns.qos(row)::equals)
+                && allows("partition", Values.list(JobColumns.partition(row))::contains);
+    }
+
+    private boolean allows(String option, Predicate<String> matches) {
+        return !options.has(option) || options.list(option).stream().anyMatch(matches);
+    }
+}

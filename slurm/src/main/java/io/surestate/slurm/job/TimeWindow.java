@@ -1,0 +1,124 @@
+package io.surestate.slurm.job;
+
+import io.surestate.command.input.Times;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.options.SlurmOptions;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The runs that {@code -S}, {@code -E} and {@code -s} of sacct select, with the defaults of sacct(1), "DEFAULT TIME
+ * WINDOW". Both ends are included.
+ *
+ * @param states in which a run must have been within the window; none = any
+ */
+public record TimeWindow(long startMillis, long endMillis, List<SlurmState> states, long nowMillis) {
+    /** The present, whatever the difference between this machine's clock and the cluster's. */
+    private static final long NOW = Long.MAX_VALUE;
+
+    private static final long REST_OF_SECOND = 999;
+
+    public static TimeWindow of(SlurmOptions options, ZonedDateTime now) {
+        List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of());
+        Optional<Long> start = options.get("starttime", (option, text) -> Times.pastMillis(option, text, now));
+        Optional<Long> end = options.get("endtime", (option, text) -> Times.pastMillis(option, text, now))
+                .or(() -> start.filter(given -> !states.isEmpty()));
+        long usualStart = states.isEmpty()
+                ? now.truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli()
+                : end.isEmpty() ? NOW : now.toInstant().toEpochMilli();
+        TimeWindow window = new TimeWindow(
+                start.orElse(options.has("jobs") ? 0 : usualStart),
+                end.map(millis -> millis + REST_OF_SECOND).orElse(NOW),
+                states,
+                now.toInstant().toEpochMilli());
+        if (window.startMillis() > window.endMillis()) {
+            throw Values.bad(
+                    "--endtime",
+                    options.get("endtime").orElse(""),
+                    "no earlier than --starttime, which is " + SlurmText.time(window.startMillis(), now.getZone(), ""));
+        }
+        return window;
+    }
+
+    /** Whether it asks for jobs that have ended, while the defaults leave only one instant or nothing of the past. */
+    public boolean missesEndedJobs(SlurmOptions options) {
+        boolean coversNoPast = options.has("starttime") ? !options.has("endtime") : !options.has("jobs");
+        return coversNoPast && states.stream().anyMatch(SlurmState::isFinal);
+    }
+
+    boolean contains(JobRun run) {
+        return contains(run, run.submitMillis());
+    }
+
+    /** Whether the run had started by the window's end, so that its wait does not matter. */
+    public boolean hasSeenStart(JobRun run) {
+        return run.startMillis() != 0 && run.startMillis() <= endMillis;
+    }
+
+    /** Whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. */
+    public boolean containsEligible(JobRecord row) {
+        return !row.job().getStatus().getDeferred()
+                && row.eligibleMillis() != 0
+                && contains(row.run(), row.eligibleMillis());
+    }
+
+    private boolean contains(JobRun run, long queuedMillis) {
+        return states.isEmpty()
+                ? overlaps(queuedMillis, run.endMillis())
+                : states.stream().anyMatch(state -> wasIn(state, run, queuedMillis));
+    }
+
+    private boolean wasIn(SlurmState state, JobRun run, long queuedMillis) {
+        if (state == SlurmState.PENDING) {
+            long left = run.startMillis() == 0 ? run.endMillis() : run.startMillis();
+            return (left != 0 || run.state() == state) && overlaps(queuedMillis, left);
+        }
+        if (state == SlurmState.RUNNING && run.startMillis() != 0) {
+            return overlaps(run.startMillis(), run.endMillis());
+        }
+        return run.state() == state
+                && overlaps(run.endMillis() == 0 ? run.submitMillis() : run.endMillis(), run.endMillis());
+    }
+
+    /** The part of a run that lies within, for {@code --truncate}. A run that starts later has no length. */
+    JobRun truncate(JobRun run) {
+        if (run.startMillis() == 0 || startMillis == NOW) {
+            return run;
+        }
+        long end = run.endMillis();
+        if (endMillis != NOW && (end == 0 ? endMillis <= nowMillis : end > endMillis)) {
+            end = endMillis - REST_OF_SECOND;
+        }
+        long start = Math.max(run.startMillis(), startMillis);
+        return new JobRun(
+                run.restarts(),
+                run.firstAttempt(),
+                run.lastAttempt(),
+                run.state(),
+                run.submitMillis(),
+                end == 0 ? start : Math.min(start, end),
+                end,
+                run.termination());
+    }
+
+    /** For {@code --verbose}. */
+    public String describe(ZoneId zone) {
+        return "Jobs "
+                + (states.isEmpty()
+                        ? ""
+                        : states.stream().map(SlurmState::name).collect(Collectors.joining(",", "", " ")))
+                + "in the time window from "
+                + SlurmText.time(startMillis == NOW ? nowMillis : startMillis, zone, "Epoch 0")
+                + " to " + SlurmText.time(endMillis == NOW ? nowMillis : endMillis, zone, "");
+    }
+
+    /** @param until 0 = it lasts */
+    private boolean overlaps(long from, long until) {
+        return from <= endMillis && (until == 0 || until >= startMillis);
+    }
+}

@@ -1,0 +1,59 @@
+package io.surestate.slurm.migrate;
+
+import io.surestate.api.v1.JobSize;
+import io.surestate.api.v1.Quota;
+import io.surestate.command.input.Values;
+import io.surestate.manifest.TresAmount;
+import java.util.Locale;
+import java.util.OptionalDouble;
+
+/**
+ * A limit on Slurm's trackable resources, such as {@code cpu=64,mem=1.5T,gres/gpu=8,node=2}.
+ *
+ * @param nodes 0 = not limited
+ */
+record TresList(Quota amounts, int nodes) {
+
+    /** A limit of 0 becomes the least amount, since 0 would mean none. */
+    static TresList take(Entry entry, String... keys) {
+        Quota.Builder amounts = Quota.newBuilder();
+        int nodes = 0;
+        for (String text : Values.list(entry.take(keys).orElse(""))) {
+            String[] item = text.split("=", 2);
+            String name = item[0].toLowerCase(Locale.ROOT);
+            double amount = (item.length == 2 && !name.isEmpty()
+                            ? TresAmount.limit(name, item[1])
+                            : OptionalDouble.empty())
+                    .orElseThrow(() ->
+                            Values.bad(entry.field(keys[0]), text, "an amount such as cpu=64, mem=500G or gres/gpu=8"));
+            if (amount < 0) {
+                continue;
+            }
+            if (amount == 0 && name.equals("node")) {
+                entry.report(keys[0], text, "It cannot be 0, and becomes 1.");
+            }
+            switch (name) {
+                case "cpu" -> amounts.setCpuMillicores(Math.max(1, (long) (amount * 1_000)));
+                case "mem" -> amounts.setMemoryBytes(Math.max(1, (long) amount));
+                case "gres/gpu" -> amounts.addDevicesBuilder().setName("gpu").setAmount((long) amount);
+                case "node" -> nodes = Math.max(1, (int) amount);
+                default ->
+                    entry.report(
+                            keys[0],
+                            text,
+                            name.startsWith("gres/gpu:")
+                                    ? "Give the model a class with ssctl units set, and limit that under devices."
+                                    : "Only cpu, mem, node and gres/gpu can be limited.");
+            }
+        }
+        return new TresList(amounts.build(), nodes);
+    }
+
+    boolean isEmpty() {
+        return nodes == 0 && amounts.getSerializedSize() == 0;
+    }
+
+    JobSize asJobSize() {
+        return JobSize.newBuilder().setAmounts(amounts).setNodes(nodes).build();
+    }
+}

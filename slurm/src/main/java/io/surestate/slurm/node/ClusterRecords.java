@@ -1,0 +1,223 @@
+package io.surestate.slurm.node;
+
+import io.surestate.api.HostRanges;
+import io.surestate.api.JobClasses;
+import io.surestate.api.Names;
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.Recurrence;
+import io.surestate.command.CliException;
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmText;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The records of {@code scontrol show} for nodes, partitions, reservations and the topology, each as its lines. Pure. */
+public final class ClusterRecords {
+    private static final List<String> NODE = List.of(
+            "NodeName CoresPerSocket",
+            "CPUAlloc CPUEfctv CPUTot CPULoad",
+            "AvailableFeatures",
+            "ActiveFeatures",
+            "Gres",
+            "NodeAddr NodeHostName Version",
+            "OS",
+            "RealMemory AllocMem FreeMem Sockets",
+            "State ThreadsPerCore TmpDisk Weight",
+            "Partitions",
+            "SlurmdStartTime",
+            "CfgTRES",
+            "AllocTRES",
+            "Reason");
+
+    private ClusterRecords() {}
+
+    public static List<List<String>> nodes(Partitions partitions, List<NodeLists.Entry> nodes, ZoneId zone) {
+        Columns<NodeRow> columns = NodeColumns.create(zone);
+        return nodes.stream()
+                .map(node -> new NodeRow(node, partitions))
+                .map(row -> NODE.stream()
+                        .map(keys -> Stream.of(keys.split(" ", -1))
+                                .map(key -> key + "=" + columns.get(key).text(row))
+                                .collect(Collectors.joining(" ")))
+                        .toList())
+                .toList();
+    }
+
+    /**
+     * Returns the records of the partitions.
+     *
+     * @param named empty = all
+     */
+    public static List<List<String>> partitions(Partitions partitions, List<NodeLists.Entry> nodes, String named) {
+        Map<String, List<NodeLists.Entry>> members = new TreeMap<>();
+        partitions.classes().values().stream()
+                .filter(one -> !one.getQos())
+                .forEach(one -> members.put(one.getName(), new ArrayList<>()));
+        nodes.forEach(entry -> partitions
+                .namesOf(entry)
+                .forEach(name -> members.computeIfAbsent(name, absent -> new ArrayList<>())
+                        .add(entry)));
+        List<List<String>> records = new ArrayList<>();
+        if (!partitions.areClasses()) {
+            members.remove(Partitions.ALL);
+            if (!members.containsKey(named)) {
+                records.add(partition(partitions.rules(Partitions.ALL), nodes));
+            }
+        } else if (!named.isEmpty() && !members.containsKey(named)) {
+            throw CliException.refused("NOT_FOUND: Partition " + Names.shown(named) + " not found");
+        }
+        members.forEach((name, inside) -> {
+            if (named.isEmpty() || named.equals(name)) {
+                records.add(partition(partitions.rules(name), inside));
+            }
+        });
+        return records;
+    }
+
+    private static List<String> partition(JobClass rules, List<NodeLists.Entry> nodes) {
+        long cpus = SlurmText.cpus(sum(nodes, NodeUsage::getCpuMillicoresTotal));
+        long gpus = sum(nodes, NodeUsage::getDevicesTotal);
+        int mostNodes = rules.getMaxJob().getNodes();
+        long memoryPerCpu = rules.getDefaultMemoryPerCpuBytes() / Values.MEBIBYTE;
+        return List.of(
+                "PartitionName=" + rules.getName(),
+                "Default=" + (rules.getIsDefault() ? "YES" : "NO") + " MaxTime="
+                        + time(rules.getMaxTimeLimitMillis(), "UNLIMITED"),
+                "Nodes="
+                        + SlurmText.orNull(
+                                hosts(nodes.stream().map(entry -> entry.node().getName()))),
+                "State=" + (JobClasses.isClosed(rules) ? "DRAIN" : "UP") + " TotalCPUs=" + cpus + " TotalNodes="
+                        + nodes.size(),
+                access(rules),
+                "DefaultTime=" + time(rules.getDefaultTimeLimitMillis(), "NONE") + " MinNodes="
+                        + rules.getMinJob().getNodes() + " MaxNodes=" + (mostNodes == 0 ? "UNLIMITED" : mostNodes)
+                        + " DefMemPerCPU=" + (memoryPerCpu == 0 ? "UNLIMITED" : memoryPerCpu),
+                "AllocNodes=ALL QoS=N/A ExclusiveUser=NO Hidden=NO LLN=NO MaxCPUsPerNode=UNLIMITED MaxMemPerNode=UNLIMITED",
+                "PriorityJobFactor=1 RootOnly=NO ReqResv=NO OverSubscribe=NO OverTimeLimit=NONE",
+                "PriorityTier=" + rules.getPriority() + " PreemptMode="
+                        + (rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF"),
+                "TRES=cpu=" + cpus + ",mem=" + sum(nodes, NodeUsage::getMemoryBytesTotal) / Values.MEBIBYTE + "M,node="
+                        + nodes.size() + (gpus == 0 ? "" : ",gres/gpu=" + gpus));
+    }
+
+    private static String access(JobClass rules) {
+        List<String> allowed = rules.getAllow().getTenantsList();
+        List<String> denied = rules.getDeny().getTenantsList();
+        boolean open = allowed.isEmpty() && rules.getAllow().getUsersCount() == 0;
+        return "AllowGroups=ALL AllowAccounts=" + (open ? "ALL" : SlurmText.orNull(String.join(",", allowed)))
+                + (denied.isEmpty() ? "" : " DenyAccounts=" + String.join(",", denied)) + " AllowQos="
+                + (rules.getAllowQosCount() == 0
+                        ? "ALL"
+                        : rules.getAllowQosList().stream()
+                                .map(JobClasses::slurmName)
+                                .collect(Collectors.joining(",")));
+    }
+
+    private static long sum(List<NodeLists.Entry> nodes, ToLongFunction<NodeUsage> amount) {
+        return nodes.stream().map(NodeLists.Entry::usage).mapToLong(amount).sum();
+    }
+
+    private static String time(long millis, String absent) {
+        return millis == 0 ? absent : SlurmText.duration(millis);
+    }
+
+    private static String hosts(Stream<String> names) {
+        return HostRanges.of(
+                names.distinct().sorted(Comparator.comparing(Columns::sortable)).toList());
+    }
+
+    /** With its present or next window. */
+    public static List<String> reservation(AdvanceReservation one, ZoneId zone, long nowMillis) {
+        long start = startMillis(one);
+        long end = start + one.getDurationMillis();
+        List<String> flags = new ArrayList<>(one.getTenantsCount() == 0 ? List.of("MAINT") : List.of());
+        if (one.getRepeat() != Recurrence.RECURRENCE_UNSPECIFIED) {
+            flags.add(one.getRepeat().name().replace("RECURRENCE_", ""));
+        }
+        flags.add("SPEC_NODES");
+        return List.of(
+                "ReservationName=" + one.getName() + " StartTime=" + SlurmText.time(start, zone, "Unknown")
+                        + " EndTime=" + SlurmText.time(end, zone, "Unknown") + " Duration="
+                        + SlurmText.duration(one.getDurationMillis()),
+                "Nodes=" + hosts(one.getNodesList().stream()) + " NodeCnt=" + one.getNodesCount()
+                        + " PartitionName=(null) Flags=" + String.join(",", flags),
+                "Users=(null) Accounts=" + SlurmText.orNull(String.join(",", one.getTenantsList())) + " State="
+                        + state(one, nowMillis));
+    }
+
+    private static long startMillis(AdvanceReservation one) {
+        return one.getNextStartMillis() == 0 ? one.getStartMillis() : one.getNextStartMillis();
+    }
+
+    private static String state(AdvanceReservation one, long nowMillis) {
+        long since = nowMillis - startMillis(one);
+        return since >= 0 && since < one.getDurationMillis() ? "ACTIVE" : "INACTIVE";
+    }
+
+    /** The lines of {@code sinfo --reservation}, with their heading. */
+    public static List<String> reservationTable(List<AdvanceReservation> all, ZoneId zone, long nowMillis) {
+        int width = all.stream().mapToInt(one -> one.getName().length()).reduce("RESV_NAME".length(), Math::max);
+        String format = "%-" + width + "s  %8s  %19s  %19s  %11s  %s";
+        List<String> lines = new ArrayList<>(List.of(String.format(
+                Locale.ROOT, format, "RESV_NAME", "STATE", "START_TIME", "END_TIME", "DURATION", "NODELIST")));
+        all.forEach(one -> lines.add(String.format(
+                Locale.ROOT,
+                format,
+                one.getName(),
+                state(one, nowMillis),
+                SlurmText.time(startMillis(one), zone, "Unknown"),
+                SlurmText.time(startMillis(one) + one.getDurationMillis(), zone, "Unknown"),
+                SlurmText.duration(one.getDurationMillis()),
+                hosts(one.getNodesList().stream()))));
+        return lines;
+    }
+
+    /**
+     * A line for each topology domain, as a switch. Level 0 is next to the nodes.
+     *
+     * @param named a domain or a node; empty = all
+     */
+    public static List<String> topology(List<NodeLists.Entry> nodes, String named) {
+        Map<List<Domain>, Switch> switches = new LinkedHashMap<>();
+        for (NodeLists.Entry entry : nodes) {
+            List<Domain> path = entry.node().getSpec().getDomainsList();
+            for (int depth = 1; depth <= path.size(); depth++) {
+                int level = path.size() - depth;
+                String name = path.get(depth - 1).getName();
+                Switch one = switches.computeIfAbsent(
+                        path.subList(0, depth), absent -> new Switch(name, level, new TreeSet<>(), new TreeSet<>()));
+                one.nodes().add(entry.node().getName());
+                if (level > 0) {
+                    one.children().add(path.get(depth).getName());
+                }
+            }
+        }
+        return switches.values().stream()
+                .filter(one -> named.isEmpty()
+                        || one.name().equals(named)
+                        || one.nodes().contains(named))
+                .sorted(Comparator.comparingInt(Switch::level).thenComparing(one -> Columns.sortable(one.name())))
+                .map(one -> "SwitchName=" + one.name() + " Level=" + one.level() + " LinkSpeed=1 Nodes="
+                        + hosts(one.nodes().stream())
+                        + (one.children().isEmpty() ? "" : " Switches=" + hosts(one.children().stream())))
+                .toList();
+    }
+
+    private record Switch(String name, int level, Set<String> nodes, Set<String> children) {}
+}

@@ -1,0 +1,350 @@
+package io.surestate.slurm.node;
+
+import io.surestate.api.DeviceCondition;
+import io.surestate.api.HostRanges;
+import io.surestate.api.JobClasses;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeCondition;
+import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.input.Values;
+import io.surestate.manifest.dialect.EnumNames;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.SlurmText;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The fields of sinfo and scontrol. */
+public final class NodeColumns {
+    private static final Map<String, String> SHORT_STATES =
+            Map.of("allocated", "alloc", "mixed", "mix", "drained", "drain", "draining", "drng", "future", "futr");
+    private static final Map<String, String> POWER_SUFFIXES =
+            Map.of("powered_down", "~", "powering_up", "#", "powering_down", "%");
+
+    private final Columns<NodeRow> columns = new Columns<>();
+
+    private final ZoneId zone;
+
+    private NodeColumns(ZoneId zone) {
+        this.zone = zone;
+        partition();
+        hardware();
+        status();
+        totals();
+    }
+
+    public static Columns<NodeRow> create(ZoneId zone) {
+        return new NodeColumns(zone).columns;
+    }
+
+    public static boolean isTotal(Columns.Column<?> column) {
+        return column.heading().matches("NODELIST|NODES.*|CPUS\\(.*");
+    }
+
+    /** Slurm's flag for a node that its pool has not switched on; empty for others. */
+    public static String power(NodeLists.Entry entry) {
+        return switch (entry.node().getStatus().getPoolMember().getPhase()) {
+            case POOL_PHASE_OFF -> "powered_down";
+            case POOL_PHASE_STARTING -> "powering_up";
+            case POOL_PHASE_STOPPING -> "powering_down";
+            default -> "";
+        };
+    }
+
+    private static String powerSuffix(NodeLists.Entry entry) {
+        return POWER_SUFFIXES.getOrDefault(power(entry), "");
+    }
+
+    public static String state(NodeLists.Entry entry) {
+        NodeStatus status = entry.node().getStatus();
+        boolean used = entry.usage().getAllocations() > 0;
+        if (Partitions.isPlaceholder(entry)) {
+            return "n/a";
+        }
+        if (!power(entry).isEmpty()) {
+            return status.hasCordon() && !status.getCordon().getPool() ? "drained" : "idle";
+        }
+        if (status.getState() != NodeState.NODE_STATE_READY) {
+            return status.getState() == NodeState.NODE_STATE_PLANNED ? "future" : "down";
+        }
+        if (status.hasCordon()) {
+            return used ? "draining" : "drained";
+        }
+        if (!used) {
+            // Its CPUs still take jobs, so it is not drained.
+            return withheldDevices(entry).isPresent() ? "mixed" : "idle";
+        }
+        return entry.usage().getCpuMillicoresFree() == 0 ? "allocated" : "mixed";
+    }
+
+    public static String shortState(NodeLists.Entry entry) {
+        return SHORT_STATES.getOrDefault(state(entry), state(entry));
+    }
+
+    /** A base state, and then flags. */
+    static List<String> flags(NodeLists.Entry node) {
+        List<String> states = new ArrayList<>(
+                switch (state(node)) {
+                    case "drained" -> List.of("IDLE", "DRAIN");
+                    case "draining" ->
+                        List.of(node.usage().getCpuMillicoresFree() == 0 ? "ALLOCATED" : "MIXED", "DRAIN");
+                    default -> List.of(state(node).toUpperCase(Locale.ROOT));
+                });
+        if (!power(node).isEmpty()) {
+            states.add(power(node).toUpperCase(Locale.ROOT));
+        }
+        return states;
+    }
+
+    private static boolean isAvailable(NodeLists.Entry entry) {
+        return state(entry).matches("idle|mixed|allocated");
+    }
+
+    private void add(String keys, String heading, Function<NodeLists.Entry, Object> value) {
+        columns.add(keys, heading, row -> value.apply(row.first()));
+    }
+
+    private void partition() {
+        ofPartition("P Partition", "PARTITION", rules -> rules.getName() + (rules.getIsDefault() ? "*" : ""));
+        columns.add(
+                "R PartitionName Partitions",
+                "PARTITION",
+                row -> String.join(",", row.partitions().namesOf(row.first())));
+        ofPartition("a Available", "AVAIL", rules -> JobClasses.isClosed(rules) ? "drain" : "up");
+        ofPartition("l Time", "TIMELIMIT", rules -> limit(rules.getMaxTimeLimitMillis(), "infinite"));
+        ofPartition("L DefaultTime", "DEFAULTTIME", rules -> limit(rules.getDefaultTimeLimitMillis(), "n/a"));
+        ofPartition("p PriorityTier Priority", "PRIO_TIER", JobClass::getPriority);
+        ofPartition("s Size", "JOB_SIZE", NodeColumns::jobSize);
+        ofPartition("M PreemptMode", "PREEMPT_MODE", rules -> rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF");
+        ofPartition("I PriorityJobFactor", "PRIO_JOB_FACTOR", rules -> 1);
+        ofPartition("r Root", "ROOT", rules -> "no");
+        ofPartition("h OverSubscribe", "OVERSUBSCRIBE", rules -> "NO");
+        ofPartition("g Groups", "GROUPS", rules -> "all");
+        ofPartition("S AllocNodes", "ALLOCNODES", rules -> "all");
+        ofPartition("B MaxCPUsPerNode", "MAX_CPUS_PER_NODE", rules -> "UNLIMITED");
+    }
+
+    private void ofPartition(String keys, String heading, Function<JobClass, Object> value) {
+        columns.add(keys, heading, row -> value.apply(row.rules()));
+    }
+
+    private static String jobSize(JobClass rules) {
+        int least = Math.max(1, rules.getMinJob().getNodes());
+        int most = rules.getMaxJob().getNodes();
+        return least == most ? Integer.toString(most) : least + "-" + (most == 0 ? "infinite" : most);
+    }
+
+    private static String limit(long millis, String absent) {
+        return millis == 0 ? absent : SlurmText.shortDuration(millis);
+    }
+
+    private void hardware() {
+        add("n NodeHost NodeName", "HOSTNAMES", entry -> entry.node().getName());
+        add("o NodeAddr", "NODE_ADDR", entry -> entry.node().getSpec().getAddress());
+        add("c CPUs CPUTot", "CPUS", NodeColumns::cpus);
+        add("CPUEfctv", "CPUS", NodeColumns::cpus);
+        // Each CPU is allocated by itself, so it counts as a core even if it is a hardware thread.
+        add("X Sockets", "SOCKETS", NodeColumns::sockets);
+        add("Y Cores CoresPerSocket", "CORES", NodeColumns::coresPerSocket);
+        add("Z Threads ThreadsPerCore", "THREADS", entry -> 1);
+        add("z SocketCoreThread", "S:C:T", entry -> sockets(entry) + ":" + coresPerSocket(entry) + ":1");
+        add("d Disk TmpDisk", "TMP_DISK", entry -> 0);
+        add("w Weight", "WEIGHT", entry -> 1);
+        add(
+                "NodeHostName",
+                "HOSTNAMES",
+                entry -> SlurmText.orNull(entry.node().getSpec().getHostname()));
+        add("OS", "OS", entry -> SlurmText.orNull(entry.node().getSpec().getOs()));
+        add(
+                "v Version",
+                "VERSION",
+                entry -> SlurmText.orNull(entry.node().getStatus().getAgentVersion()));
+        add("V Cluster", "CLUSTER", entry -> SlurmConfig.CLUSTER_NAME);
+        add("Comment", "COMMENT", entry -> "(null)");
+        add("Extra", "EXTRA", entry -> "(null)");
+        add(
+                "CfgTRES",
+                "TRES",
+                entry -> tres(
+                        cpus(entry),
+                        entry.usage().getMemoryBytesTotal(),
+                        entry.usage().getDevicesTotal()));
+        add("m Memory RealMemory", "MEMORY", entry -> entry.usage().getMemoryBytesTotal() / Values.MEBIBYTE);
+        add("G Gres", "GRES", entry -> gres(entry.node()));
+        add("f Features AvailableFeatures", "AVAIL_FEATURES", NodeColumns::features);
+        add("b features_act ActiveFeatures", "ACTIVE_FEATURES", NodeColumns::features);
+    }
+
+    private static String features(NodeLists.Entry entry) {
+        return SlurmText.orNull(entry.node().getSpec().getLabelsList().stream()
+                .map(label -> label.getKey() + (label.getValue().isEmpty() ? "" : "=" + label.getValue()))
+                .collect(Collectors.joining(",")));
+    }
+
+    /** One, unless the CPUs that the node offers divide evenly among its sockets. */
+    private static long sockets(NodeLists.Entry entry) {
+        int sockets = entry.node().getSpec().getSockets();
+        return sockets > 0 && cpus(entry) % sockets == 0 ? sockets : 1;
+    }
+
+    private static long coresPerSocket(NodeLists.Entry entry) {
+        return cpus(entry) / sockets(entry);
+    }
+
+    private static String tres(long cpus, long memoryBytes, long devices) {
+        return "cpu=" + cpus + ",mem=" + memoryBytes / Values.MEBIBYTE + "M"
+                + (devices == 0 ? "" : ",gres/gpu=" + devices);
+    }
+
+    private static String allocatedTres(NodeLists.Entry entry) {
+        NodeUsage usage = entry.usage();
+        return usage.getAllocations() == 0
+                ? ""
+                : tres(
+                        usedCpus(entry),
+                        usage.getMemoryBytesTotal() - usage.getMemoryBytesFree(),
+                        usage.getDevicesTotal() - usage.getDevicesFree());
+    }
+
+    private void status() {
+        add("T StateLong", "STATE", entry -> state(entry) + powerSuffix(entry));
+        add("t StateCompact", "STATE", entry -> shortState(entry) + powerSuffix(entry));
+        add(
+                "State",
+                "STATE",
+                entry -> (state(entry) + (power(entry).isEmpty() ? "" : "+" + power(entry))).toUpperCase(Locale.ROOT));
+        add("CPUAlloc", "CPU_ALLOC", NodeColumns::usedCpus);
+        add(
+                "StateComplete",
+                "STATECOMPLETE",
+                entry -> String.join("+", flags(entry)).toLowerCase(Locale.ROOT));
+        add("AllocTRES", "TRES", NodeColumns::allocatedTres);
+        add(
+                "SlurmdStartTime",
+                "START_TIME",
+                entry -> SlurmText.time(entry.node().getStatus().getRegisteredMillis(), zone, "None"));
+        add("O CPUsLoad CPULoad", "CPU_LOAD", entry -> "N/A");
+        add("e FreeMem", "FREE_MEM", entry -> entry.usage().getMemoryBytesFree() / Values.MEBIBYTE);
+        add(
+                "AllocMem",
+                "ALLOCMEM",
+                entry -> (entry.usage().getMemoryBytesTotal() - entry.usage().getMemoryBytesFree()) / Values.MEBIBYTE);
+        add(
+                "GresUsed",
+                "GRES_USED",
+                entry -> "gpu:"
+                        + (entry.usage().getDevicesTotal() - entry.usage().getDevicesFree()));
+        add("E Reason", "REASON", entry -> reason(entry).orElse("none"));
+        add(
+                "u U User UserLong",
+                "USER",
+                entry -> SlurmText.orNull(entry.node().getStatus().getCordon().getPrincipal()));
+        add(
+                "H TimeStamp",
+                "TIMESTAMP",
+                entry -> SlurmText.time(entry.node().getStatus().getCordon().getSinceMillis(), zone, "Unknown"));
+    }
+
+    private void totals() {
+        ToLongFunction<NodeLists.Entry> used =
+                entry -> Math.min(1, entry.usage().getAllocations());
+        columns.add(
+                "N NodeList",
+                "NODELIST",
+                row -> HostRanges.of(row.nodes().stream()
+                        .map(entry -> entry.node().getName())
+                        .toList()));
+        columns.add(
+                "D Nodes",
+                "NODES",
+                row -> row.nodes().stream().mapToLong(NodeColumns::count).sum());
+        columns.add("F NodeAIOT", "NODES(A/I/O/T)", row -> byState(row.nodes(), used, NodeColumns::count));
+        columns.add(
+                "A NodeAI",
+                "NODES(A/I)",
+                row -> byState(row.nodes(), used, NodeColumns::count).replaceFirst("(/[0-9]+){2}$", ""));
+        columns.add(
+                "C CPUsState", "CPUS(A/I/O/T)", row -> byState(row.nodes(), NodeColumns::usedCpus, NodeColumns::cpus));
+    }
+
+    private static long count(NodeLists.Entry entry) {
+        return Partitions.isPlaceholder(entry) ? 0 : 1;
+    }
+
+    /** Allocated, idle, other and total. */
+    private static String byState(
+            List<NodeLists.Entry> nodes,
+            ToLongFunction<NodeLists.Entry> used,
+            ToLongFunction<NodeLists.Entry> capacity) {
+        long total = nodes.stream().mapToLong(capacity).sum();
+        long allocated = nodes.stream().mapToLong(used).sum();
+        long idle = nodes.stream()
+                .filter(NodeColumns::isAvailable)
+                .mapToLong(entry -> capacity.applyAsLong(entry) - used.applyAsLong(entry))
+                .sum();
+        return allocated + "/" + idle + "/" + (total - allocated - idle) + "/" + total;
+    }
+
+    /** Why the node, or all of its devices, take no tasks; empty if they do. */
+    public static Optional<String> reason(NodeLists.Entry entry) {
+        NodeStatus status = entry.node().getStatus();
+        return isAvailable(entry)
+                ? withheldDevices(entry).map(condition -> condition.getName() + ": " + condition.getReason())
+                : Optional.of(status.hasCordon() ? status.getCordon().getReason() : status.getReason());
+    }
+
+    /** A condition under which no task can use any device of the node. */
+    private static Optional<NodeCondition> withheldDevices(NodeLists.Entry entry) {
+        List<Device> devices = entry.node().getSpec().getDevicesList();
+        return entry.node().getStatus().getConditionsList().stream()
+                .filter(condition -> !devices.isEmpty()
+                        && DeviceCondition.named(condition.getName())
+                                .filter(known ->
+                                        devices.stream().allMatch(device -> known.blocks(device.getKind(), false)))
+                                .isPresent())
+                .findFirst();
+    }
+
+    private static long cpus(NodeLists.Entry entry) {
+        return SlurmText.cpus(entry.usage().getCpuMillicoresTotal());
+    }
+
+    private static long usedCpus(NodeLists.Entry entry) {
+        return SlurmText.cpus(
+                entry.usage().getCpuMillicoresTotal() - entry.usage().getCpuMillicoresFree());
+    }
+
+    private static String gres(Node node) {
+        Map<String, Integer> counts = new TreeMap<>();
+        node.getSpec()
+                .getDevicesList()
+                .forEach(device -> counts.merge(
+                        EnumNames.shortName(device.getKind().getValueDescriptor()) + type(device), 1, Integer::sum));
+        return SlurmText.orNull(counts.entrySet().stream()
+                .map(count -> count.getKey().toLowerCase(Locale.ROOT) + ":" + count.getValue())
+                .collect(Collectors.joining(",")));
+    }
+
+    /** A word that {@code --gres} accepts: the MIG profile, or the model's first word with a digit. */
+    private static String type(Device device) {
+        return Stream.of((device.getPartition() + " " + device.getModel()).split("[^\\w.]", -1))
+                .filter(word -> word.matches(".*[0-9].*"))
+                .findFirst()
+                .map(word -> ":" + word)
+                .orElse("");
+    }
+}

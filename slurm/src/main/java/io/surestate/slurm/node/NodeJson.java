@@ -1,0 +1,84 @@
+package io.surestate.slurm.node;
+
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.SlurmJson;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+
+/** The records of {@code sinfo --json}, under Slurm's keys. */
+public final class NodeJson {
+    /** The fields in which the nodes of one record agree. */
+    public static final List<String> COMMON =
+            List.of("PartitionName", "State", "Features", "Gres", "GresUsed", "Reason", "TimeStamp");
+
+    private final NodeRow row;
+    private final Columns<NodeRow> columns;
+    private final SlurmJson json = new SlurmJson();
+
+    private NodeJson(NodeRow row, Columns<NodeRow> columns) {
+        this.row = row;
+        this.columns = columns;
+    }
+
+    public static SlurmJson of(NodeRow row, Columns<NodeRow> columns) {
+        return new NodeJson(row, columns).record();
+    }
+
+    private SlurmJson record() {
+        byState("nodes", "NodeAIOT");
+        byState("cpus", "CPUsState");
+        extremes("cpus", "CPUs");
+        extremes("sockets", "Sockets");
+        extremes("cores", "Cores");
+        extremes("threads", "Threads");
+        extremes("memory", "Memory");
+        NodeLists.Entry first = row.first();
+        return json.put("node/state", NodeColumns.flags(first))
+                .put("nodes/nodes", each("NodeName"))
+                .put("nodes/hostnames", each("NodeHost"))
+                .put("nodes/addresses", each("NodeAddr"))
+                .put("memory/allocated", amounts("AllocMem").getSum())
+                .number("memory/free/minimum", amounts("FreeMem").getMin())
+                .number("memory/free/maximum", amounts("FreeMem").getMax())
+                .put("features/total", text("Features"))
+                .put("features/active", text("Features"))
+                .put("gres/total", text("Gres"))
+                .put("gres/used", text("Gres").isEmpty() ? "" : text("GresUsed"))
+                .put("cluster", SlurmConfig.CLUSTER_NAME)
+                .put("reason/description", NodeColumns.reason(first).orElse(""))
+                .put("reason/time", first.node().getStatus().getCordon().getSinceMillis() / 1_000)
+                .put("partition/name", text("PartitionName"))
+                .put("partition/partition/state", List.of(text("Available").toUpperCase(Locale.ROOT)))
+                .limit("partition/maximums/time", row.rules().getMaxTimeLimitMillis());
+    }
+
+    private void byState(String path, String column) {
+        List<String> keys = List.of("allocated", "idle", "other", "total");
+        String[] counts = text(column).split("/", -1);
+        for (int at = 0; at < keys.size(); at++) {
+            json.put(path + "/" + keys.get(at), Long.parseLong(counts[at]));
+        }
+    }
+
+    private void extremes(String path, String column) {
+        json.put(path + "/minimum", amounts(column).getMin())
+                .put(path + "/maximum", amounts(column).getMax());
+    }
+
+    private LongSummaryStatistics amounts(String column) {
+        return each(column).stream().mapToLong(Long::parseLong).summaryStatistics();
+    }
+
+    private List<String> each(String column) {
+        return row.nodes().stream()
+                .map(node -> columns.get(column).raw(new NodeRow(node, row.partitions())))
+                .toList();
+    }
+
+    private String text(String column) {
+        return columns.get(column).raw(row);
+    }
+}

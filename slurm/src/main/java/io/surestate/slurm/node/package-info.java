@@ -1,0 +1,5 @@
+/** Shows nodes, partitions and reservations, for sinfo and scontrol. */
+@NullMarked
+package io.surestate.slurm.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package io.surestate.slurm.step;
+
+import io.surestate.api.StepProtocol;
+import io.surestate.command.CliContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Follows the requests to a step on the node of srun, and repeats each on the step's other nodes. */
+final class ControlRelay implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final CliContext context;
+    private final Path file;
+    private final List<RemoteTasks> nodes;
+    private volatile boolean closed;
+
+    private ControlRelay(CliContext context, Path file, List<RemoteTasks> nodes) {
+        this.context = context;
+        this.file = file;
+        this.nodes = nodes;
+    }
+
+    static ControlRelay start(CliContext context, StepJournal journal, List<RemoteTasks> nodes) {
+        ControlRelay relay = new ControlRelay(context, journal.file(StepProtocol.CONTROL_FILE), nodes);
+        if (!nodes.isEmpty()) {
+            context.threads().newThread(relay::follow).start();
+        }
+        return relay;
+    }
+
+    private void follow() {
+        int offset = 0;
+        while (!closed && !Thread.currentThread().isInterrupted()) {
+            if (file.toFile().length() > offset) {
+                String text = read();
+                int end = Math.max(offset, text.lastIndexOf('\n') + 1);
+                text.substring(Math.min(offset, text.length()), Math.min(end, text.length()))
+                        .lines()
+                        .forEach(this::repeat);
+                offset = end;
+            }
+            context.pause().sleep(POLL_INTERVAL);
+        }
+    }
+
+    private String read() {
+        try {
+            return Files.readString(file);
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+
+    private void repeat(String request) {
+        CompletableFuture.allOf(nodes.stream()
+                        .map(node -> CompletableFuture.runAsync(
+                                () -> node.control(request),
+                                work -> context.threads().newThread(work).start()))
+                        .toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> true)
+                .join();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

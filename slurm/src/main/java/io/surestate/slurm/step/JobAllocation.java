@@ -1,0 +1,142 @@
+package io.surestate.slurm.step;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.api.StepProtocol;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
+import io.surestate.command.CliException;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.batch.TaskCounts;
+import io.surestate.slurm.options.SlurmOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The sbatch job that this process runs in, read from the files of the agent's {@code surestate-batch}.
+ *
+ * @param state the directory of those files
+ */
+public record JobAllocation(Map<String, String> environment, Path state, List<Host> hosts) {
+    /** Long enough for a task that is about to start. */
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
+
+    /**
+     * One node's share.
+     *
+     * @param address its name in Slurm's variables
+     * @param group of the task that holds the share; empty if the job has only one task on each node
+     * @param task its index in that group
+     */
+    public record Host(int index, String name, String address, int tasks, int cpus, int gpus, String group, int task) {
+        boolean isIn(Collection<String> names) {
+            return names.contains(name) || names.contains(address);
+        }
+    }
+
+    public static Optional<JobAllocation> find(Map<String, String> environment) {
+        return Optional.ofNullable(environment.get("SURESTATE_HOSTFILE"))
+                .map(file ->
+                        Path.of(file, "../..", StepProtocol.STATE_DIRECTORY).normalize())
+                .filter(state -> Files.exists(state.resolve(StepProtocol.ALLOCATION_FILE)))
+                .map(state -> new JobAllocation(environment, state, readHosts(state)));
+    }
+
+    private static List<Host> readHosts(Path state) {
+        try {
+            List<String> facts = Files.readAllLines(state.resolve(StepProtocol.ALLOCATION_FILE));
+            List<String> addresses = SlurmOptions.expandHosts("SLURM_JOB_NODELIST", facts.get(0));
+            List<Integer> cpus = TaskCounts.parse(facts.get(1));
+            List<Integer> gpus = TaskCounts.parse(facts.size() > 3 ? facts.get(3) : "");
+            List<Host> hosts = new ArrayList<>();
+            for (String line : Files.readAllLines(state.resolve(StepProtocol.HOST_FILE))) {
+                String[] words = line.split(" slots=", 2);
+                int at = hosts.size();
+                int tasks = Integer.parseInt(words[1]);
+                // The agent omits very long lists.
+                hosts.add(new Host(
+                        at,
+                        words[0],
+                        at < addresses.size() ? addresses.get(at) : words[0],
+                        tasks,
+                        at < cpus.size() ? cpus.get(at) : tasks,
+                        at < gpus.size() ? gpus.get(at) : Integer.parseInt("0" + facts.get(2)),
+                        "",
+                        0));
+            }
+            return hosts;
+        } catch (IOException unreadable) {
+            throw CliException.refused("srun: the job's files cannot be read: " + unreadable.getMessage());
+        }
+    }
+
+    String variable(String name) {
+        return environment.getOrDefault(name, "");
+    }
+
+    /** Returns the mode in which the job was submitted. */
+    SlurmMode mode() {
+        return SlurmMode.ofJob(environment);
+    }
+
+    public boolean hasId(String id) {
+        return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
+    }
+
+    /** The job's uid, if the id is its number or, for an element, {@code ARRAY_INDEX}. */
+    public Optional<String> uidIfNamed(String id) {
+        return hasId(id) || id.equals(variable("SLURM_ARRAY_JOB_ID") + "_" + variable("SLURM_ARRAY_TASK_ID"))
+                ? Optional.of(variable("SURESTATE_JOB_UID"))
+                : Optional.empty();
+    }
+
+    ExecStart taskOn(Host host) {
+        return ExecStart.newBuilder()
+                .setTenant(variable("SURESTATE_TENANT"))
+                .setJob(variable("SURESTATE_JOB_UID"))
+                .setNode(host.group().isEmpty() ? host.name() : "")
+                .setGroup(host.group())
+                .setIndex(host.task())
+                .build();
+    }
+
+    /** Between SIGTERM and SIGKILL. */
+    Duration grace() {
+        String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
+        return Duration.ofMillis(
+                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : StepProtocol.DEFAULT_STOP_GRACE_MILLIS);
+    }
+
+    boolean isLocal(Host host) {
+        return host.group().isEmpty()
+                ? host.name().equals(variable("SURESTATE_NODE"))
+                : host.group().equals(variable("SURESTATE_GROUP"))
+                        && Integer.toString(host.task()).equals(variable("SURESTATE_INDEX"));
+    }
+
+    /** An authenticated job uses its own token, whatever credentials its account has. */
+    public Session connect(Connection connection) {
+        Path ca = Path.of(variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
+        Path tokenFile = ca.resolveSibling("job-token");
+        Credentials credentials = Files.exists(ca) ? Credentials.tls(ca) : Credentials.plaintext();
+        if (Files.exists(tokenFile)) {
+            try {
+                String token = Files.readString(tokenFile);
+                credentials = credentials.withToken(() -> token);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+        }
+        return connection.open(Endpoint.parseList(variable("SSCTL_SERVER")), CALL_TIMEOUT, credentials);
+    }
+}

@@ -1,0 +1,147 @@
+package io.surestate.slurm.step;
+
+import io.surestate.command.CliException;
+import io.surestate.slurm.batch.ContainerOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides whether a command needs the launcher of Open MPI, which does not speak PMI-1, and finds it. */
+final class OpenMpiDetection {
+
+    /** MPICH and its derivatives have the version 12. */
+    private static final Pattern OPEN_MPI = Pattern.compile("\0libmpi(_\\w+)?\\.so\\.(20|40|80)\0");
+
+    private static final Pattern MPICH = Pattern.compile("\0libmpi\\w*\\.so\\.12\0");
+    /** An indented import may never run. */
+    private static final Pattern MPI4PY = Pattern.compile("(?m)(^|; *)(from|import) mpi4py\\b");
+
+    private final CommandFiles files;
+
+    OpenMpiDetection(CommandFiles files) {
+        this.files = files;
+    }
+
+    /**
+     * Returns the fields for the agent's {@code Step::OpenMpi}, or none if the step does without it.
+     *
+     * @param mpi the value of {@code --mpi}, in lower case
+     */
+    List<String> fields(List<StepPart> parts, String mpi) throws IOException {
+        for (StepPart part : parts) {
+            // In an image, the node looks for it.
+            Optional<String> launcher = ContainerOptions.areGiven(part.options())
+                    ? Optional.of("").filter(any -> isNamedBy(mpi))
+                    : launcherFor(part.command(), mpi);
+            if (launcher.isPresent()) {
+                List<List<Integer>> tasks =
+                        parts.stream().map(each -> each.request().tasks()).toList();
+                return List.of(
+                        "mpirun " + launcher.get(),
+                        "mpirun-slots " + joined(tasks.stream().flatMap(List::stream)),
+                        "mpirun-applications "
+                                + joined(
+                                        tasks.stream().map(each -> each.stream().reduce(0, Integer::sum))));
+            }
+        }
+        return List.of();
+    }
+
+    private static String joined(Stream<Integer> numbers) {
+        return numbers.map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    private static boolean isNamedBy(String mpi) {
+        return mpi.startsWith("pmix") || mpi.equals("openmpi");
+    }
+
+    /** Returns the launcher, or nothing if PMI-1 is enough. */
+    Optional<String> launcherFor(List<String> command, String mpi) throws IOException {
+        Optional<Path> program = files.find(command.get(0));
+        String head = files.programHead(command);
+        List<Path> path = files.path();
+        // An environment's Python is often named by its path, without the environment on PATH.
+        List<Path> launchers = Stream.concat(
+                        program.map(Path::getParent).filter(own -> !path.contains(own)).stream(), path.stream())
+                .flatMap(entry -> Stream.of("mpirun", "mpirun.openmpi").map(entry::resolve))
+                .filter(Files::isExecutable)
+                .toList();
+        if (namesOpenMpi(head)) {
+            for (Path launcher : launchers) {
+                // It may be a site's wrapper, which has nothing beside it.
+                if (isOpenMpi(launcher) || !Files.exists(launcher.resolveSibling("mpiexec.hydra"))) {
+                    return Optional.of(name(launcher));
+                }
+            }
+            throw CliException.refused(
+                    "srun: " + command.get(0) + " uses Open MPI (expected: its mpirun on PATH, or --mpi=none)");
+        }
+        boolean wanted = isNamedBy(mpi) || (mpi.isEmpty() && usesMpi4py(head, command));
+        if (!wanted || (isBinary(head) && MPICH.matcher(head).find())) {
+            return Optional.empty();
+        }
+        // The first installation on PATH is the one that the script has chosen.
+        for (Path launcher : launchers) {
+            if (Objects.equals(launcher.getParent(), launchers.get(0).getParent()) && isOpenMpi(launcher)) {
+                return Optional.of(name(launcher));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the program is linked against Open MPI or imports mpi4py. */
+    boolean mayBeUsedBy(List<String> command) throws IOException {
+        String head = files.programHead(command);
+        return namesOpenMpi(head) || usesMpi4py(head, command);
+    }
+
+    private static boolean namesOpenMpi(String head) {
+        return isBinary(head) && OPEN_MPI.matcher(head).find();
+    }
+
+    private static boolean isBinary(String head) {
+        return head.startsWith("ELF", 1);
+    }
+
+    private boolean usesMpi4py(String head, List<String> command) throws IOException {
+        return (!isBinary(head) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
+    }
+
+    /** Returns whether Python is given a script, a module or a command that uses mpi4py. */
+    private boolean runsMpi4py(List<String> command) throws IOException {
+        Optional<String> source = command.stream()
+                .dropWhile(word -> !word.matches("(.*/)?python[0-9.]*"))
+                .skip(1)
+                .filter(word -> !word.startsWith("-"))
+                .findFirst();
+        if (source.isEmpty()) {
+            return false;
+        }
+        return source.get().matches("mpi4py(\\.\\w+)*")
+                || MPI4PY.matcher(source.get()).find()
+                || MPI4PY.matcher(files.scriptHead(source.get())).find();
+    }
+
+    private static boolean isOpenMpi(Path launcher) throws IOException {
+        return Files.exists(launcher.resolveSibling("ompi_info"))
+                && !String.valueOf(launcher.toRealPath().getFileName()).contains("hydra");
+    }
+
+    /** Called by its path, mpirun puts its directory first on the PATH of the ranks. */
+    private String name(Path launcher) {
+        String name = String.valueOf(launcher.getFileName());
+        return files.path().stream()
+                        .map(entry -> entry.resolve(name))
+                        .filter(Files::isExecutable)
+                        .findFirst()
+                        .equals(Optional.of(launcher))
+                ? name
+                : launcher.toString();
+    }
+}

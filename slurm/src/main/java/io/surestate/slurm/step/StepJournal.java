@@ -1,0 +1,151 @@
+package io.surestate.slurm.step;
+
+import io.surestate.api.HostRanges;
+import io.surestate.api.StepProtocol;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The identity of a step on the node of its srun: its number, its directory, and its lines in the
+ * {@link io.surestate.api.StepLog}. The agent's {@code Step::LocalSrun} does the same. Thread-safe.
+ */
+final class StepJournal {
+    private static final String PIDS_FILE = "pids";
+    private static final String TERMINAL_FILE = "terminal";
+
+    private final JobAllocation job;
+    private final InstantSource time;
+    private final int number;
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile boolean keepsDirectory;
+
+    /** Claims the next number. */
+    StepJournal(JobAllocation job, Slots slots, InstantSource time) throws IOException {
+        this.job = job;
+        this.time = time;
+        int node = job.hosts().stream()
+                .filter(job::isLocal)
+                .mapToInt(JobAllocation.Host::index)
+                .findFirst()
+                .orElse(0);
+        this.number = slots.nextNumber(StepNumbers.first(node), next -> {
+            Path directory = job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + origin(job) + next);
+            boolean claimed = directory.toFile().mkdir();
+            if (claimed) {
+                append(directory.resolve(StepProtocol.RUNNING_FILE), "");
+            } else if (!Files.isDirectory(directory)) {
+                throw new UncheckedIOException(new IOException(directory + ": cannot be created"));
+            }
+            return claimed;
+        });
+    }
+
+    private static String origin(JobAllocation job) {
+        return job.variable("SURESTATE_GROUP") + "." + job.variable("SURESTATE_INDEX") + ".";
+    }
+
+    int number() {
+        return number;
+    }
+
+    /** Names its directory on each node. */
+    String id() {
+        return origin(job) + number;
+    }
+
+    /** As {@code JOB.STEP}. */
+    String slurmId() {
+        return job.variable("SLURM_JOB_ID") + "." + number;
+    }
+
+    Path file(String name) {
+        return job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + id()).resolve(name);
+    }
+
+    /** The numbers of the steps of this node's srun that run, separated by spaces. */
+    String runningSteps() {
+        String prefix = StepProtocol.STEP_DIRECTORY_PREFIX + origin(job);
+        return Stream.of(Objects.requireNonNullElse(job.state().toFile().list(), new String[0]))
+                .filter(name -> name.startsWith(prefix)
+                        && Files.exists(job.state().resolve(name).resolve(StepProtocol.RUNNING_FILE)))
+                .map(name -> name.substring(prefix.length()))
+                .collect(Collectors.joining(" "));
+    }
+
+    void start(String name, List<Slots.Share> shares, Duration limit) {
+        log(
+                "start",
+                shares.stream().mapToInt(Slots.Share::tasks).sum(),
+                shares.stream().mapToInt(Slots.Share::cpus).sum(),
+                shares.size(),
+                limit.toSeconds(),
+                HostRanges.of(shares.stream().map(share -> share.host().name()).toList()),
+                name.replace('\n', '?'));
+    }
+
+    /** Adds a request for the step's supervisors, as {@code surestate-step-control} does. */
+    void request(String request) {
+        if (!ended.get()) {
+            append(file(StepProtocol.CONTROL_FILE), request + "\n");
+        }
+    }
+
+    /**
+     * Leaves the empty directory after the end, for a step that has directories on other nodes. An srun of 0.4.0 takes the
+     * lowest number without a directory here, and those nodes would answer it with this step's exit code.
+     */
+    void keepDirectory() {
+        keepsDirectory = true;
+    }
+
+    void cancel() {
+        log("cancel");
+    }
+
+    /** Only the first call counts. It deletes the directory, unless a rank or a container still uses it. */
+    void end(int exitCode) {
+        if (ended.getAndSet(true)) {
+            return;
+        }
+        log("end", exitCode);
+        boolean unused = file(PIDS_FILE).toFile().length() == 0 || Files.exists(file(TERMINAL_FILE));
+        Stream<String> rest = Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
+        Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
+                .map(name -> file(name).toFile())
+                .forEach(File::delete);
+        if (unused && !keepsDirectory) {
+            file("").toFile().delete();
+        }
+    }
+
+    /** A step runs also if it cannot be recorded. */
+    private void log(String kind, Object... values) {
+        String line = Stream.concat(Stream.of(kind, number, time.instant().getEpochSecond()), Stream.of(values))
+                .map(String::valueOf)
+                .collect(Collectors.joining(" ", "", "\n"));
+        try {
+            append(job.state().resolveSibling(StepProtocol.STEP_LOG_FILE), line);
+        } catch (UncheckedIOException full) {
+            // The accounting lacks this line.
+        }
+    }
+
+    private static void append(Path file, String text) {
+        try {
+            Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package io.surestate.slurm.step;
+
+import com.google.protobuf.ByteString;
+import io.surestate.api.HostRanges;
+import io.surestate.api.StepProtocol;
+import io.surestate.command.Caller;
+import io.surestate.command.input.Times;
+import io.surestate.command.input.Values;
+import io.surestate.command.script.CallerLimits;
+import io.surestate.slurm.batch.ContainerOptions;
+import io.surestate.slurm.batch.Distribution;
+import io.surestate.slurm.batch.ExportedEnvironment;
+import io.surestate.slurm.batch.FileNames;
+import io.surestate.slurm.batch.PropagatedLimits;
+import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.batch.SingletonGuard;
+import io.surestate.slurm.batch.TaskCounts;
+import io.surestate.slurm.options.SlurmOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
+final class StepPlan {
+    private static final List<String> HOOKS = List.of("task-prolog", "task-epilog");
+
+    /** What an agent runs that would otherwise pass over the commands of ranks, or their hooks. */
+    private static final List<String> OUTDATED_AGENT = List.of(
+            "sh",
+            "-c",
+            "echo 'srun: --multi-prog, --task-prolog and --task-epilog need an agent of version 0.5.0' >&2; exit 1");
+
+    private final JobAllocation job;
+    private final SlurmOptions options;
+    private final StepPart part;
+    private final StepRequest request;
+    private final List<Slots.Share> shares;
+    private final int id;
+    private final int tasks;
+    private final CallerLimits limits;
+    private final Optional<ContainerOptions> container;
+
+    /** @param shares of all parts of the step */
+    StepPlan(StepPart part, Optional<ContainerOptions> container, List<Slots.Share> shares, int id) {
+        this.part = part;
+        this.job = part.job();
+        this.options = part.options();
+        this.request = part.request();
+        this.container = container;
+        this.shares = shares;
+        this.id = id;
+        this.limits = CallerLimits.read(Caller.SELF, job.environment());
+        this.tasks = shares.stream().mapToInt(Slots.Share::tasks).sum();
+    }
+
+    Path directory() {
+        return Path.of(options.get("chdir").orElse("")).toAbsolutePath();
+    }
+
+    /**
+     * Describes the tasks on one node of this part.
+     *
+     * @param streamed whether the input follows in chunks
+     * @param pmi the fields for the node's PMI server; empty = it has none
+     */
+    ByteString encode(int node, boolean streamed, List<String> pmi) {
+        List<String> fields = new ArrayList<>(pmi);
+        (hasCommandPerRank() ? OUTDATED_AGENT : options.operands()).forEach(word -> fields.add("word " + word));
+        if (hasCommandPerRank()) {
+            fields.add("program " + part.command().get(0));
+        }
+        for (String hook : HOOKS) {
+            hook(hook).ifPresent(program -> fields.add(hook + " " + program));
+        }
+        if (options.has("unbuffered")) {
+            fields.add("unbuffered 1");
+        }
+        // A task's own directory exists on its node only.
+        if (job.isLocal(shares.get(node).host())
+                || !job.state().equals(directory().resolve(StepProtocol.STATE_DIRECTORY))) {
+            fields.add("folder " + directory());
+        }
+        if (killsOnBadExit()) {
+            fields.add("kill-on-bad-exit 1");
+        }
+        if (streamed) {
+            fields.add("stream 1");
+        }
+        timeLimit().ifPresent(limit -> fields.add("seconds " + limit.toSeconds()));
+        waitAfterFirstTask().ifPresent(wait -> fields.add("wait " + wait.toSeconds()));
+        limits.umask().ifPresent(mask -> fields.add("umask " + mask));
+        fields.add("limits " + PropagatedLimits.of(limits, options));
+        environment(node).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        container.ifPresent(given -> {
+            fields.addAll(given.stepFields());
+            fields.add("first-host " + shares.get(0).host().address());
+        });
+        if (!pmi.isEmpty() && tasks > 1) {
+            SingletonGuard.variables(id).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        }
+        if (!pmi.isEmpty()) {
+            String slurmId = job.variable("SLURM_JOB_ID") + "." + id;
+            fields.addAll(
+                    List.of("variable PMI_SIZE=" + tasks, "variable PMI_JOBID=" + slurmId, "pmi-job-id " + slurmId));
+        }
+        for (int local = 0; local < shares.get(node).tasks(); local++) {
+            addRank(fields, node, local);
+            if (!pmi.isEmpty()) {
+                fields.add("variable PMI_RANK=" + shares.get(node).ranks().get(local));
+            }
+        }
+        return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
+    }
+
+    private boolean hasCommandPerRank() {
+        return part.programs().isPresent()
+                || HOOKS.stream().anyMatch(name -> hook(name).isPresent());
+    }
+
+    private Optional<String> hook(String option) {
+        return options.get(option)
+                .filter(program -> !program.isEmpty() && !program.equals("none"))
+                .map(program -> Files.isRegularFile(Path.of(program))
+                        ? Path.of(program).toAbsolutePath().toString()
+                        : program);
+    }
+
+    /** Its {@code --job-name}, or else its program. */
+    String name() {
+        return options.get("job-name").orElse(options.operands().get(0).replaceFirst("(?s).*/", ""));
+    }
+
+    Optional<Duration> timeLimit() {
+        return options.get("time", Times::limitMillis)
+                .filter(millis -> millis > 0)
+                .map(Duration::ofMillis);
+    }
+
+    Optional<Duration> waitAfterFirstTask() {
+        return options.get("wait", (option, text) -> Values.count(option, text, 0))
+                .filter(seconds -> seconds > 0)
+                .map(Duration::ofSeconds);
+    }
+
+    /** Whether each task is to see only some of its node's GPUs. */
+    private boolean bindsGpus() {
+        return !options.get("gpu-bind").orElse(job.variable("SLURM_GPU_BIND")).endsWith("none");
+    }
+
+    boolean killsOnBadExit() {
+        String usual = options.has(ContainerOptions.AS_TASKS) ? "1" : "0";
+        return !options.get("kill-on-bad-exit")
+                .orElse(job.environment().getOrDefault("SLURM_KILL_BAD_EXIT", usual))
+                .equals("0");
+    }
+
+    private Map<String, String> environment(int node) {
+        Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
+        env.keySet().removeAll(Set.of(StepProtocol.OUTER_STEP_VARIABLES.split(" ", -1)));
+        List<String> export = ExportedEnvironment.items(options);
+        if (!ExportedEnvironment.exportsAll(export)) {
+            env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|CUDA_DEVICE_ORDER|PATH|HOME|USER"));
+        }
+        env.putAll(ExportedEnvironment.named(export, ExportedEnvironment.withFunctions(job.environment())));
+        Map.of(
+                        "NTASKS NPROCS STEP_NUM_TASKS",
+                        Integer.toString(tasks),
+                        "NNODES STEP_NUM_NODES",
+                        Integer.toString(shares.size()),
+                        "TASKS_PER_NODE STEP_TASKS_PER_NODE",
+                        TaskCounts.format(
+                                shares.stream().map(Slots.Share::tasks).toList()))
+                .forEach((names, value) -> Stream.of(names.split(" ", -1))
+                        .filter(name -> name.startsWith("STEP") || !options.has("preserve-env"))
+                        .forEach(name -> env.put("SLURM_" + name, value)));
+        for (String name : List.of("cpus-per-task", "ntasks-per-node")) {
+            options.get(name).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", name), value));
+        }
+        Slots.Share share = shares.get(node);
+        env.put(
+                "SLURM_STEP_NODELIST",
+                HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
+        env.put("SLURM_NODEID", Integer.toString(node));
+        env.compute("SLURM_STEP_ID", (name, outer) -> hasStepId() ? Integer.toString(id) : null);
+        env.put("SLURM_STEPID", Integer.toString(id));
+        env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
+        if (job.mode().setsDefaultDistribution()) {
+            env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");
+        }
+        env.putAll(Distribution.of(options).variables());
+        if (options.has("overcommit")) {
+            env.put("SLURM_OVERCOMMIT", "1");
+        }
+        env.put("SLURM_GTIDS", share.ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
+        env.put("SLURM_LAUNCH_NODE_IPADDR", job.variable("SLURMD_NODENAME"));
+        return env;
+    }
+
+    /** Open MPI 4 concludes from {@code SLURM_STEP_ID} that it has a launcher, and then cannot run alone. */
+    private boolean hasStepId() {
+        if (tasks > 1 && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
+            return true;
+        }
+        CommandFiles files = CommandFiles.of(job.variable("PATH"), directory());
+        try {
+            // Open MPI behind a wrapper is not recognized, so by default only a command that names the variable gets
+            // it.
+            return (job.mode().setsStepIdUnasked() || files.mention(part.command(), "SLURM_STEP_ID"))
+                    && !new OpenMpiDetection(files).mayBeUsedBy(part.command());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    private void addRank(List<String> fields, int node, int local) {
+        Slots.Share share = shares.get(node);
+        String rank = Integer.toString(share.ranks().get(local));
+        fields.addAll(List.of("rank " + rank, "variable SLURM_PROCID=" + rank, "variable SLURM_LOCALID=" + local));
+        if (hasCommandPerRank()) {
+            part.programs()
+                    .map(file -> file.command(share.ranks().get(local)))
+                    .orElseGet(options::operands)
+                    .forEach(word -> fields.add("word " + word));
+        }
+        if (options.has("label")) {
+            fields.add("label " + " ".repeat(Integer.toString(tasks - 1).length() - rank.length()) + rank + ": ");
+        } else if (tasks > 1 && options.has(ContainerOptions.AS_TASKS)) {
+            fields.add("prefix [main/" + rank + "] ");
+        }
+        int own = request.gpusPerTask();
+        if (bindsGpus()) {
+            (own == 0 ? share.gpus() : share.gpus().subList(local * own, (local + 1) * own))
+                    .forEach(gpu -> fields.add("gpu " + gpu));
+        }
+        for (String stream : List.of("output", "error")) {
+            file(stream, node, local).ifPresent(file -> fields.add(stream + " " + file));
+        }
+        if (!isShared("input") || options.list("input").contains("none")) {
+            file("input", node, local).ifPresent(file -> fields.add("input " + file));
+        }
+    }
+
+    /** Whether all tasks have the same file for this stream, or all none. */
+    boolean isShared(String stream) {
+        return mode(stream)
+                .filter(mode -> isTask(mode) || FileNames.isPerTask(mode))
+                .isEmpty();
+    }
+
+    /** That of the first task. */
+    Optional<Path> sharedFile(String stream) {
+        return file(stream, 0, 0).map(directory()::resolve);
+    }
+
+    /** Whether tasks read what srun reads, from its standard input or from one file. */
+    boolean forwardsInput() {
+        return mode("input")
+                .filter(mode -> mode.equals("none") || FileNames.isPerTask(mode))
+                .isEmpty();
+    }
+
+    private Optional<String> mode(String stream) {
+        return options.get(stream)
+                .or(() -> options.get("output").filter(mode -> stream.equals("error")))
+                .map(mode -> mode.equals("-") ? "all" : mode);
+    }
+
+    private boolean isTask(String mode) {
+        return mode.matches("[0-9]{1,9}") && Integer.parseInt(mode) < tasks;
+    }
+
+    /** Empties the existing output files of one node's tasks before any starts, since the nodes append to them. */
+    void truncateFiles(int node) throws IOException {
+        if (options.get("open-mode", SbatchOptions::appends).orElse(false)) {
+            return;
+        }
+        for (int local = 0; local < shares.get(node).tasks(); local++) {
+            for (String stream : List.of("output", "error")) {
+                Optional<Path> existing =
+                        file(stream, node, local).map(directory()::resolve).filter(Files::isRegularFile);
+                if (existing.isPresent()) {
+                    if (!Files.isWritable(existing.get())) {
+                        throw new IOException(existing.get() + ": Permission denied");
+                    }
+                    Files.writeString(existing.get(), "");
+                }
+            }
+        }
+    }
+
+    /** Empty if the task uses the stream of srun. */
+    private Optional<String> file(String stream, int node, int local) {
+        String number = job.variable("SLURM_JOB_ID");
+        Slots.Share share = shares.get(node);
+        return mode(stream)
+                .filter(mode -> !mode.equals("all")
+                        && !(isTask(mode)
+                                && Integer.parseInt(mode) == share.ranks().get(local)))
+                .map(pattern -> pattern.equals("none") || isTask(pattern)
+                        ? "/dev/null"
+                        : FileNames.expand(
+                                pattern,
+                                Map.ofEntries(
+                                        Map.entry("j", number),
+                                        Map.entry("J", number + "." + id),
+                                        Map.entry("s", Integer.toString(id)),
+                                        Map.entry("A", job.environment().getOrDefault("SLURM_ARRAY_JOB_ID", number)),
+                                        Map.entry("a", job.variable("SLURM_ARRAY_TASK_ID")),
+                                        Map.entry("x", job.variable("SLURM_JOB_NAME")),
+                                        Map.entry("u", job.variable("USER")),
+                                        Map.entry("N", share.host().name()),
+                                        Map.entry("n", Integer.toString(node)),
+                                        Map.entry(
+                                                "t",
+                                                Integer.toString(share.ranks().get(local))))));
+    }
+}

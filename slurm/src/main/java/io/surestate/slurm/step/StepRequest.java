@@ -1,0 +1,91 @@
+package io.surestate.slurm.step;
+
+import io.surestate.command.CliException;
+import io.surestate.command.input.Values;
+import io.surestate.command.script.Gres;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a step needs of its job's allocation.
+ *
+ * @param candidates the nodes that it may use
+ * @param ranks of each node that it uses
+ * @param gpusPerTask GPUs that only one task sees; 0 = none
+ * @param gpusPerNode GPUs that the tasks of a node share; 0 = they see all and reserve none
+ */
+record StepRequest(
+        List<JobAllocation.Host> candidates,
+        List<List<Integer>> ranks,
+        int cpusPerTask,
+        int gpusPerTask,
+        int gpusPerNode) {
+    static StepRequest of(SlurmOptions options, JobAllocation job) {
+        RankLayout layout = RankLayout.of(options, job);
+        List<JobAllocation.Host> candidates = layout.candidates();
+        int nodes = layout.ranks().size();
+        int most = layout.ranks().stream().mapToInt(List::size).max().orElseThrow();
+        int cpus = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow();
+        // Where nodes differ, the most that enough of them have.
+        int gpus =
+                candidates.stream().mapToInt(JobAllocation.Host::gpus).sorted().toArray()[candidates.size() - nodes];
+        int inherited = Stream.of("SRUN_CPUS_PER_TASK", "SLURM_CPUS_PER_TASK")
+                .map(job::variable)
+                .filter(text -> text.matches("[0-9]{1,6}"))
+                .findFirst()
+                .map(Integer::valueOf)
+                .orElse(1);
+        int cpusPerTask = options.count("cpus-per-task").orElse(Math.max(1, Math.min(inherited, cpus / most)));
+        int gpusPerNode = gpus(options, "gpus-per-node")
+                .or(() -> options.get("gres", Gres::parse).map(Gres::gpus))
+                .orElse(Values.divideUp(gpus(options, "gpus").orElse(0), nodes));
+        int gpusPerTask = gpus(options, "gpus-per-task")
+                .or(() -> options.get("gpu-bind").flatMap(Gres::boundPerTask))
+                .orElseGet(() -> gpusPerNode > 0 ? 0 : Math.min(gpus / most, inheritedGpusPerTask(job)));
+        if (!options.has("overcommit")) {
+            require("CPUs", (long) most * cpusPerTask, cpus);
+        }
+        long gpusNeeded = Math.max(gpusPerNode, (long) most * gpusPerTask);
+        require("GPUs", gpusNeeded, gpus);
+        return new StepRequest(
+                candidates.stream().filter(host -> host.gpus() >= gpusNeeded).toList(),
+                layout.ranks(),
+                cpusPerTask,
+                gpusPerTask,
+                gpusPerNode);
+    }
+
+    private static int inheritedGpusPerTask(JobAllocation job) {
+        return Gres.boundPerTask(job.variable("SLURM_GPU_BIND"))
+                .orElseGet(() -> Gres.gpus(Gres.parseGpus("SLURM_GPUS_PER_TASK", job.variable("SLURM_GPUS_PER_TASK"))));
+    }
+
+    private static Optional<Integer> gpus(SlurmOptions options, String name) {
+        return options.get(name, Gres::parseGpus).map(Gres::gpus);
+    }
+
+    private static void require(String what, long needed, int held) {
+        if (needed > held) {
+            throw CliException.usage(what + " per node: " + needed + " (expected: at most the job's " + held + ")")
+                    .inSlurm(
+                            what.equals("CPUs")
+                                    ? "Unable to create step: More processors requested than permitted"
+                                    : "");
+        }
+    }
+
+    StepRequest onFirstCandidates() {
+        return new StepRequest(candidates.subList(0, ranks.size()), ranks, cpusPerTask, gpusPerTask, gpusPerNode);
+    }
+
+    /** How many run on each node that it uses. */
+    List<Integer> tasks() {
+        return ranks.stream().map(List::size).toList();
+    }
+
+    int gpusFor(int tasksOnNode) {
+        return Math.max(gpusPerNode, tasksOnNode * gpusPerTask);
+    }
+}
