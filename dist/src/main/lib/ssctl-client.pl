@@ -1,17 +1,18 @@
 # Passes a command line of ssctl to the host's command service or to the user's resident process, or else runs it in a new JVM.
 # Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR PLACE ARGUMENT..., where the place is that of the command in command-table
-# The frames are described in io.surestate.cli.resident.Frames. Needs only perl-base.
+# The frames are described in io.surestate.cli.resident.Frames. The script needs only perl-base.
 use strict;
 
-# Of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
+# These are the values of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
 my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_RCVTIMEO, $SO_SNDTIMEO) = (1, 1, 1, 17, 20, 21);
 my ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF) = (4, 11, 32, 110, 4096);
 my ($REFUSED, $UNAVAILABLE, $OUTCOME_UNKNOWN) = (1, 3, 4);
-# Seconds without a frame. A process that is only slow gets long, because a new JVM would be slower still and add to the load.
+# The client waits this many seconds for a frame. A process that is only slow gets long, because a new JVM would be slower still
+# and add to the load.
 my $PATIENCE = 120;
-# For a process that a signal has stopped: while the command can start over, and after that.
+# A process that a signal has stopped gets these times: while the command can start over, and after that.
 my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
-# More than any short command reads.
+# This is more than any short command reads.
 my $INPUT_BYTES_MAX = 2 << 20;
 
 my ($launcher, $jar, $place, @arguments) = @ARGV;
@@ -20,13 +21,13 @@ my ($launcher, $jar, $place, @arguments) = @ARGV;
 my $badlang = delete $ENV{SURESTATE_CALLER_BADLANG};
 if (defined $badlang) { $ENV{PERL_BADLANG} = $badlang } else { delete $ENV{PERL_BADLANG} }
 
-# The input that short commands have read, which one that starts over gets again.
+# This holds the input that short commands have read, which one that starts over gets again.
 my ($input, $input_ended) = ('');
-# The exit code, once a signal has come.
+# This holds the exit code, once a signal has come.
 my $signalled;
-# The signals that the command has asked for, and has yet to hear of.
+# These are the signals that the command has asked for, and has yet to hear of.
 my @trapped;
-# Of the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
+# These belong to the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
 my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output);
 
 sub contents {
@@ -116,7 +117,7 @@ sub send_file {
     return 1;
 }
 
-# For an attached command. The alarm ends a read whose data another process has taken meanwhile.
+# Reads the input of an attached command. The alarm ends a read whose data another process has taken meanwhile.
 sub stream_input {
     local $SIG{ALRM} = sub { };
     alarm 1;
@@ -225,7 +226,7 @@ sub handle {
         my $error = write_all($type eq 'O' ? *STDOUT : *STDERR, $payload);
         send_frame($error ? 'N' : 'A', $error);
     } elsif ($type eq 'M') {
-        # As "use filetest 'access'", which perl-base lacks: -w asks the kernel, so ACLs count.
+        # This acts as "use filetest 'access'", which perl-base lacks: -w asks the kernel, so ACLs count.
         BEGIN { $^H |= 0x400000 }
         my $mode = (stat $payload)[2];
         send_frame(defined $mode ? ('A', $mode . (-w $payload ? ' w' : '')) : ('N', failure()));

@@ -1,4 +1,4 @@
-# Is the part of ssctl-client.pl that finds or starts the user's resident process.
+# This is the part of ssctl-client.pl that finds or starts the user's resident process.
 use strict;
 
 my ($LOCK_EX, $BACKLOG) = (2, 4096);

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command line of the fault campaign. It runs itself again inside a sandbox, and then checks the history. */
+/** This is the command line of the fault campaign. It runs itself again inside a sandbox, and then checks the history. */
 @Command(
         name = "faults",
         description = "Inject faults into a cluster under load, check its history and measure the outages.",
@@ -145,7 +145,7 @@ final class Faults implements Callable<Integer> {
         return found;
     }
 
-    /** This command as it was given, for the sandbox. */
+    /** Returns this command as it was given, for the sandbox. */
     private List<String> again(CampaignOptions options) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

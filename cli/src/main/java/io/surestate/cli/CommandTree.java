@@ -123,7 +123,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param whole builds all commands, for completion
  */
 record CommandTree(CliContext context, Connection connection, Supplier<CommandLine> whole) {
-    /** Those of the top level. */
+    /** Returns the commands of the top level. */
     Map<String, Supplier<Object>> commands() {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("job", () -> new CommandGroup("Submit, inspect and cancel jobs.", jobCommands()));
@@ -209,7 +209,7 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         return commands;
     }
 
-    /** A job command at the top level. */
+    /** Returns a job command at the top level. */
     private CommandSpec shortcut(String name, String jobCommand) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(
                 Objects.requireNonNull(jobCommands().get(jobCommand)).get());

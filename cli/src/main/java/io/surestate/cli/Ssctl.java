@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
  * than most commands run; without a match all are built, for help and suggestions. Not thread-safe.
  */
 public final class Ssctl {
-    /** Released names and other spellings of commands, mapped to the current names. They work but are hidden. */
+    /** This maps released names and other spellings of commands to the current names. They work but are hidden. */
     private static final Map<String, String> ALIASES = Map.of("countables", "consumables", "enroll", "enrol");
 
     private final CliContext context;
@@ -60,7 +60,7 @@ public final class Ssctl {
         return commandLine(Set.copyOf(rewritten)).execute(rewritten.toArray(String[]::new));
     }
 
-    /** Whether the word after this option of a command is the option's value. */
+    /** Returns whether the word after this option of a command is the option's value. */
     private boolean takesValue(List<String> command, String option) {
         CommandLine line = commandLine(Set.copyOf(command));
         for (String name : command) {
@@ -130,7 +130,7 @@ public final class Ssctl {
         return line;
     }
 
-    /** The top-level command. */
+    /** This is the top-level command. */
     @Command(
             name = "ssctl",
             description = "Manage a Surestate cluster.",

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.logging.LogManager;
 
-/** The entry point of {@code ssctl}. */
+/** This is the entry point of {@code ssctl}. */
 public final class SsctlMain {
 
     private SsctlMain() {}
@@ -35,7 +35,7 @@ public final class SsctlMain {
         return System.console() != null;
     }
 
-    /** Java has no API for this; returns false without /proc. */
+    /** Returns whether standard error is a terminal. Java has no API for this, so it is false without /proc. */
     private static boolean errorIsTerminal() {
         try {
             Path target = Files.readSymbolicLink(Path.of("/proc/self/fd/2"));

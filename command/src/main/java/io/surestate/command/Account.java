@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The Unix account that runs a command.
+ * Describes the Unix account that runs a command.
  *
- * @param uid -1 = unknown
- * @param home from the password database, whatever {@code HOME} says
+ * @param uid is -1 if it is unknown
+ * @param home comes from the password database, whatever {@code HOME} says
  */
 public record Account(long uid, String name, Path home) {
     private static final long FIRST_PERSON = 1_000;
     private static final long FIRST_DYNAMIC = 61_184;
     private static final long LAST_RESERVED = 65_535;
 
-    /** Root, a daemon's account, a dynamic user of systemd, or nobody. */
+    /** Returns whether this is root, a daemon's account, a dynamic user of systemd, or nobody. */
     public boolean isSystem() {
         return uid < FIRST_PERSON || (uid >= FIRST_DYNAMIC && uid <= LAST_RESERVED);
     }

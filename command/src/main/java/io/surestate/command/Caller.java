@@ -13,13 +13,14 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The process that the user started. A command runs in that process, which the defaults describe, or on its behalf in the
- * command service or a resident process. There, each method may abandon the command until it has changed something; the caller then runs it itself.
+ * Represents the process that the user started. A command runs in that process, which the defaults describe, or on its behalf in the
+ * command service or a resident process. There, each method may abandon the command until it has changed something; the caller then
+ * runs it itself.
  */
 public interface Caller {
     Caller SELF = new Caller() {};
 
-    /** The absolute working directory. */
+    /** Returns the absolute working directory. */
     default Path directory() {
         return ThisProcess.directory();
     }
@@ -28,7 +29,7 @@ public interface Caller {
         return ThisProcess.account();
     }
 
-    /** Of local times. */
+    /** Returns the time zone in which local times are read and shown. */
     default ZoneId zone() {
         return ZoneId.systemDefault();
     }
@@ -37,12 +38,12 @@ public interface Caller {
         return ThisProcess.input();
     }
 
-    /** Follows links; empty if the caller sees no such file. */
+    /** Returns a file's status, following links, or empty if the caller sees no such file. */
     default Optional<FileStatus> status(Path file) {
         return ThisProcess.status(file);
     }
 
-    /** The first bytes of a file. {@code /proc/self} is the caller. */
+    /** Returns the first bytes of a file. {@code /proc/self} is the caller. */
     default byte[] read(Path file, int bytesMax) throws IOException {
         return ThisProcess.read(file, bytesMax);
     }
@@ -52,27 +53,27 @@ public interface Caller {
         return ThisProcess.readSocket(socket, bytesMax, silenceMax);
     }
 
-    /** Whether this process may open the file itself, and then finds what the caller would. */
+    /** Returns whether this process may open the file itself, and then finds what the caller would. */
     default boolean isLocal(Path file) {
         return true;
     }
 
-    /** Call before a file is opened without {@link #read}. */
+    /** A command calls this before a file is opened without {@link #read}. */
     default void requireLocal(Path file) {}
 
-    /** Called before a command runs, with a name such as {@code ssctl job list}. */
+    /** This is called before a command runs, with a name such as {@code ssctl job list}. */
     default void begin(String command) {}
 
-    /** Call before a command uses what only the caller has, such as its signals or descriptors. */
+    /** A command calls this before it uses what only the caller has, such as its signals or descriptors. */
     default void requireOwnProcess() {}
 
-    /** Call before a command that will wait for a job or follow a stream changes anything. */
+    /** A command that will wait for a job or follow a stream calls this before it changes anything. */
     default void attach() {}
 
-    /** Call before each request to a server. After the first one that changes something, the command cannot start over. */
+    /** This is called before each request to a server. After the first one that changes something, the command cannot start over. */
     default void beforeCall(boolean changes) {}
 
-    /** The client for a session. Its connections may be those of other commands. */
+    /** Returns the client for a session. Its connections may be those of other commands. */
     default ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
         return new ClusterClient(servers, random, credentials);
     }
@@ -93,13 +94,13 @@ public interface Caller {
     /**
      * From now on, these signals call the handler on a thread of its own instead of ending the process.
      *
-     * @param names such as {@code USR1}
+     * @param names are names such as {@code USR1}
      */
     default void trapSignals(List<String> names, Consumer<String> handler) {
         names.forEach(name -> ThisProcess.trap(name, () -> handler.accept(name)));
     }
 
-    /** A thread that ends with the command at the latest. */
+    /** Returns a thread that ends with the command at the latest. */
     default Thread newThread(Runnable work) {
         Thread thread = new Thread(work, "ssctl-worker");
         thread.setDaemon(true);

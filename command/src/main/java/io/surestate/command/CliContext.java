@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * @param time measures elapsed time
  * @param threads creates daemon threads
  * @param interactive whether the user can be prompted
- * @param errorIsTerminal whether standard error is a terminal; evaluated lazily
+ * @param errorIsTerminal says whether standard error is a terminal, and is evaluated lazily
  */
 public record CliContext(
         InputStream in,
@@ -36,7 +36,7 @@ public record CliContext(
         environment = Map.copyOf(environment);
     }
 
-    /** For a command that runs in its caller's process. */
+    /** Creates the context of a command that runs in its caller's process. */
     public CliContext(
             InputStream in,
             PrintStream out,
@@ -52,9 +52,9 @@ public record CliContext(
         this(in, out, err, environment, home, time, pause, threads, interactive, errorIsTerminal, random, Caller.SELF);
     }
 
-    /** A sleep that tests can skip. */
+    /** Sleeps in a way that tests can skip. */
     public interface Pause {
-        /** Returns after about {@code length}; at once if the thread is interrupted, which stays marked. */
+        /** Returns after about {@code length}, or at once if the thread is interrupted, which stays marked. */
         void sleep(Duration length);
     }
 }

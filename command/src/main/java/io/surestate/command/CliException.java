@@ -7,7 +7,11 @@ public final class CliException extends RuntimeException {
     private final int exitCode;
     private final String slurmPhrase;
 
-    /** @param message {@code CODE: what is wrong} */
+    /**
+     * Creates an error with which the command exits.
+     *
+     * @param message has the form {@code CODE: what is wrong}
+     */
     public CliException(int exitCode, String message) {
         this(exitCode, message, "");
     }
@@ -23,7 +27,7 @@ public final class CliException extends RuntimeException {
         return slurmPhrase.isEmpty() ? new CliException(exitCode, String.valueOf(getMessage()), phrase) : this;
     }
 
-    /** Empty if it has none. */
+    /** Returns Slurm's words for this error, or an empty string if it has none. */
     public String slurmPhrase() {
         return slurmPhrase;
     }

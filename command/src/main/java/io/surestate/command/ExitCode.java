@@ -1,6 +1,6 @@
 package io.surestate.command;
 
-/** The exit codes of {@code ssctl}. */
+/** Defines the exit codes of {@code ssctl}. */
 public final class ExitCode {
     public static final int DONE = 0;
     /** The request was refused, or the awaited result did not occur. */
@@ -15,7 +15,7 @@ public final class ExitCode {
     /** {@code ssctl diff --exit-code} found differences. */
     public static final int DIFFERENT = 5;
 
-    /** The output pipe was closed; equals the shell's code for SIGPIPE. */
+    /** The output pipe was closed. This equals the shell's code for SIGPIPE. */
     public static final int OUTPUT_CLOSED = 141;
 
     private ExitCode() {}

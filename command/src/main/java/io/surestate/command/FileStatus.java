@@ -1,6 +1,9 @@
 package io.surestate.command;
 
-/** The type and the permissions of a file, as the field {@code st_mode} of stat(2) has them, and whether the caller may write to it. */
+/**
+ * Holds the type and the permissions of a file, as the field {@code st_mode} of stat(2) has them, and whether the caller may write to
+ * it.
+ */
 public record FileStatus(int mode, boolean writable) {
     private static final int TYPE = 0xF000;
     private static final int REGULAR = 0x8000;

@@ -1,9 +1,9 @@
 package io.surestate.command;
 
-/** What a command's standard input is. */
+/** Says what a command's standard input is. */
 public enum StandardInput {
     TERMINAL,
-    /** As under nohup, which means that there is no input. */
+    /** The input is open only for writing, as under nohup, which means that there is no input. */
     WRITE_ONLY,
     OTHER
 }

@@ -75,7 +75,7 @@ final class ThisProcess {
     static byte[] readSocket(Path socket, int bytesMax, Duration silenceMax) throws IOException {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 Selector selector = Selector.open()) {
-            // Otherwise it would wait without a limit while the backlog is full.
+            // A blocking connect would wait without a limit while the backlog is full.
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(socket));
             channel.register(selector, SelectionKey.OP_READ);
@@ -110,7 +110,7 @@ final class ThisProcess {
                             MethodHandleProxies.asInterfaceInstance(
                                     handler, MethodHandles.dropArguments(run, 0, signal)));
         } catch (ReflectiveOperationException unavailable) {
-            // As with -Xrs.
+            // The signal cannot be trapped, as with -Xrs, and keeps its effect.
         }
     }
 }

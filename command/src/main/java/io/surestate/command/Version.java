@@ -21,7 +21,7 @@ public final class Version implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    /** The version of this build. */
+    /** Returns the version of this build. */
     public static String current() {
         return Optional.ofNullable(Version.class.getPackage().getImplementationVersion())
                 .orElse("development");

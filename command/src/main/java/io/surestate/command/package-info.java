@@ -1,4 +1,7 @@
-/** What every command of ssctl and of Slurm needs: its caller, its streams and its errors. */
+/**
+ * Holds what every command of ssctl and of Slurm needs: its caller, its streams, its errors and its exit codes. It also has the
+ * client's version.
+ */
 @NullMarked
 package io.surestate.command;
 

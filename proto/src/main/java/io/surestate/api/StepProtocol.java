@@ -3,9 +3,9 @@ package io.surestate.api;
 import io.surestate.api.limits.JobLimits;
 
 /**
- * The constants that srun, the agent and the agent's Perl programs for steps share. The agent copies each into the Perl
- * module {@code Step::Protocol}, so all are numbers or strings. Programs of different releases meet in a rolling upgrade,
- * so names and exit codes must not change. docs/develop/steps.md describes the protocol.
+ * Defines the constants that srun, the agent and the agent's Perl programs for steps share. The agent copies each into the Perl module
+ * {@code Step::Protocol}, so all are numbers or strings. Programs of different releases meet in a rolling upgrade, so names and exit
+ * codes must not change. docs/develop/steps.md describes the protocol.
  */
 public final class StepProtocol {
     public static final String STEP_PROGRAM = "surestate-step";
@@ -66,7 +66,7 @@ public final class StepProtocol {
     /** The start of a container exits with this while the agent pulls the image. */
     public static final int PULLING = 76;
 
-    /** What {@code surestate-container start} prints if it was asked to save the container. One of 0.4.0 ignores that. */
+    /** {@code surestate-container start} prints this if it was asked to save the container. One of 0.4.0 ignores that. */
     public static final String WILL_SAVE = "will save";
 
     /** As in a shell, this is the exit code for a program that does not exist. */

@@ -39,7 +39,7 @@ final class RemoteCaller implements Caller {
         this.state = new CommandState(streams);
     }
 
-    /** Returns the exit code; empty if the command is left to the client. */
+    /** Returns the exit code, or empty if the command is left to the client. */
     OptionalInt run() {
         // System properties hold for a whole JVM.
         if (request.hasArgumentFile()

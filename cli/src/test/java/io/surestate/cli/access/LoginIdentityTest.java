@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a command without credentials gets its identity, and what it says of tokens. */
+/** Tests where a command without credentials gets its identity, and what it says of tokens. */
 class LoginIdentityTest {
     @TempDir
     private Path home;
@@ -173,7 +173,7 @@ class LoginIdentityTest {
     void aSystemAccountGoesOnWithoutAToken() throws IOException {
         answer("error=root is a system account\n");
         try (FakeCluster plain = new FakeCluster()) {
-            // Reaches this machine, but is no loopback address.
+            // This address reaches this machine, but is no loopback address.
             String server = plain.address().replace("127.0.0.1", "0.0.0.0");
             assertThat(run("job", "list", "--server", server).code()).isEqualTo(ExitCode.REFUSED);
 

@@ -23,7 +23,7 @@ final class MockLoginSocket implements AutoCloseable {
                         try (SocketChannel caller = listener.accept()) {
                             caller.write(StandardCharsets.UTF_8.encode(answer));
                         } catch (IOException closed) {
-                            // By the test or by its command.
+                            // The socket was closed by the test or by its command.
                         }
                     }
                 })

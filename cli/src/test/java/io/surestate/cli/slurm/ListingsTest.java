@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The fields and options of sinfo, squeue and sacct. Job 31 is submitted at second 0, written {@code @0}, and starts at 5. */
+/** Tests the fields and options of sinfo, squeue and sacct. Job 31 is submitted at second 0, written {@code @0}, and starts at 5. */
 class ListingsTest {
     private final FakeCluster cluster = new FakeCluster();
     private final GetJobResponse.Builder job = Samples.running().toBuilder();

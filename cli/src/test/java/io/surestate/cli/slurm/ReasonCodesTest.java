@@ -54,7 +54,7 @@ class ReasonCodesTest {
         return run.out().strip();
     }
 
-    /** The cells after the meaning, in the code's row of a section. */
+    /** Returns the cells after the meaning, in the code's row of a section. */
     private static List<String> documented(String section, ProtocolMessageEnum code) throws IOException {
         String name = code.getValueDescriptor().getName().replaceFirst(".*?_CODE_", "");
         String row = Files.readAllLines(PAGE).stream()
@@ -151,7 +151,11 @@ class ReasonCodesTest {
                 .isEqualTo(String.join("|", documented("How a job ends", code)));
     }
 
-    /** @param signal that stopped the first task, which is not the one that failed */
+    /**
+     * Ends the job in this phase.
+     *
+     * @param signal is the one that stopped the first task, which is not the one that failed
+     */
     private void finish(JobPhase phase, Termination.Builder end, int signal) {
         GetJobResponse.Builder reply = job(phase);
         reply.getJobBuilder().getStatusBuilder().setTermination(end);

@@ -1,4 +1,4 @@
-/** Tests. */
+/** Tests Slurm's commands through the command line of ssctl. */
 @NullMarked
 package io.surestate.cli.slurm;
 

@@ -15,7 +15,7 @@ public final class NodeLists {
 
     private NodeLists() {}
 
-    /** A node and its usage. */
+    /** Pairs a node with its usage. */
     public record Entry(Node node, NodeUsage usage) {
         public Resource resource() {
             return new Resource(node.getName(), (writer, out) -> {
@@ -26,10 +26,10 @@ public final class NodeLists {
         }
     }
 
-    /** Nodes as of a revision, ordered by name. */
+    /** Holds the nodes as of a revision, ordered by name. */
     public record Listed(List<Entry> nodes, long revision) {}
 
-    /** Ordered by name. */
+    /** Returns all nodes, ordered by name. */
     public static List<Entry> all(Session session) {
         return listed(session).nodes();
     }

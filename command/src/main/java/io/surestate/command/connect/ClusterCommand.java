@@ -6,8 +6,8 @@ import io.surestate.command.output.Printer;
 import java.util.concurrent.Callable;
 
 /**
- * Base class of commands that call a cluster: opens their session, closes it and creates their printer. The session
- * connects on its first call, so commands can validate arguments without a server.
+ * Opens and closes the session of a command that calls a cluster, and creates its printer. The session connects on its first call, so
+ * subclasses can validate arguments without a server.
  */
 public abstract class ClusterCommand implements Callable<Integer> {
     protected final CliContext context;

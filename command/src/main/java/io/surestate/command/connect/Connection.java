@@ -130,7 +130,7 @@ public final class Connection {
         return open(servers(), timeout(), credentials);
     }
 
-    /** To the usual servers, without the credentials of the command line, which are for another region. */
+    /** Opens a session with the usual servers. It leaves out the credentials of the command line, which are for another region. */
     Session openHome() {
         return openWith(options().withoutIdentity());
     }
@@ -217,12 +217,12 @@ public final class Connection {
                 advice -> context.err().println("ssctl: waiting up to " + TIMEOUT_DEFAULT + ", because " + advice));
     }
 
-    /** Why the login service gave no token to a command that went on without one. */
+    /** Returns why the login service gave no token to a command that went on without one. */
     public Optional<String> loginFailure() {
         return loginFailure;
     }
 
-    /** The command with which this user reaches a local server without TLS, given the environment and configuration. */
+    /** Returns the command with which this user reaches a local server without TLS, given the environment and configuration. */
     public String commandFor(Endpoint local) {
         List<Endpoint> servers = List.of(local);
         try {
@@ -255,7 +255,7 @@ public final class Connection {
                 new Session.Hooks(context.caller(), onFirstCall, onSlowCall));
     }
 
-    /** The options with which another {@code ssctl} process reaches the same servers as the same principal. */
+    /** Returns the options with which another {@code ssctl} process reaches the same servers as the same principal. */
     public List<String> arguments() {
         List<String> words = new ArrayList<>(plaintext ? List.of("--plaintext") : List.of());
         Stream.of(
@@ -274,7 +274,7 @@ public final class Connection {
         return Durations.of("--timeout", timeout.orElse(TIMEOUT_DEFAULT));
     }
 
-    /** Empty = not given. */
+    /** Returns the tenant, or an empty string if none was given. */
     public String tenant() {
         return tenant;
     }

@@ -26,7 +26,7 @@ record CredentialFiles(CliContext context) {
         return load(settings, certificates(settings));
     }
 
-    /** As above, with the result of {@link #certificates}. */
+    /** Loads the credentials, given the result of {@link #certificates}. */
     Credentials load(CredentialSetting.Source settings, Optional<TlsStore> certificates) {
         Credentials tls = certificates.map(Credentials::tls).orElseGet(Credentials::plaintext);
         if (!settings.token().isEmpty()) {
@@ -35,7 +35,7 @@ record CredentialFiles(CliContext context) {
         return settings.tokenFile().isEmpty() ? tls : tls.withToken(tokenFrom(Path.of(settings.tokenFile())));
     }
 
-    /** Reads the certificates and the key; empty = no TLS. */
+    /** Reads the certificates and the key. The result is empty if TLS is not used. */
     Optional<TlsStore> certificates(CredentialSetting.Source settings) {
         if (settings.ca().isEmpty()) {
             if (settings.hasIdentity()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class CredentialSetting {
     private final UserFiles files;
 
-    /** What one source gives; empty = not given. */
+    /** Holds the settings of one source. An empty string means that the setting is not given. */
     record Source(String ca, String cert, String key, String token, String tokenFile) {
         static final Source NONE = new Source("", "", "", "", "");
 
@@ -37,7 +37,7 @@ final class CredentialSetting {
         this.files = files;
     }
 
-    /** The settings in effect for these servers. */
+    /** Returns the settings in effect for these servers. */
     Source resolve(Source options, List<Endpoint> servers) {
         List<Source> sources = List.of(options, variables(), configured(servers));
         String ca = sources.stream()

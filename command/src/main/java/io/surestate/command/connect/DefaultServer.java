@@ -52,7 +52,10 @@ final class DefaultServer {
         }
     }
 
-    /** An interactive shell makes each command such a leader. The commands of a script are none, even if it runs on a terminal. */
+    /**
+     * Returns whether the process leads the terminal's foreground process group. An interactive shell makes each command such a
+     * leader. The commands of a script are not leaders, even if it runs on a terminal.
+     */
     private static boolean leadsForegroundGroup(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
         return fields.length > FOREGROUND_GROUP && stat.startsWith(fields[FOREGROUND_GROUP] + " ");

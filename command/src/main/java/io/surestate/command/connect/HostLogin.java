@@ -13,17 +13,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The identity that a command without credentials takes from its Unix login.
+ * Holds the identity that a command without credentials takes from its Unix login.
  *
  * @param trusted the only authorities whose servers may get the token
  */
 record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> token) {
     /**
-     * Returns nothing on a host without a login socket, or if the settings are for another cluster. Throws if the socket
-     * gives no token, unless the command may need none.
+     * Returns nothing on a host without a login socket, or if the settings are for another cluster. Throws if the socket gives no
+     * token, unless the command may need none.
      *
-     * @param servers those of the settings
-     * @param ca that of the settings
+     * @param servers are the servers that the settings name
+     * @param ca is the certificate authority that the settings name
      * @param unexplained gets the failure of the first socket, which may explain a later refusal
      */
     static Optional<HostLogin> find(

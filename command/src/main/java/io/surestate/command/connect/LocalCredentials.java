@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The credentials that open their files themselves, to follow or to write changes. Only a process of their owner loads them. */
+/** Loads the credentials that open their files themselves, to follow or to write changes. Only a process of their owner loads them. */
 final class LocalCredentials {
     private LocalCredentials() {}
 

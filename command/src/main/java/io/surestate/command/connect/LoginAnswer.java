@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a login socket gives an account.
+ * Holds what a login socket gives an account.
  *
  * @param servers {@code host:port[,host:port...]}
- * @param refresh after which to ask again
+ * @param refresh is the time after which to ask again
  */
 public record LoginAnswer(String servers, List<X509Certificate> authorities, String token, Duration refresh) {
     /** Takes lines of {@code KEY=VALUE}. The exception's message says what the service did. */
@@ -56,7 +56,7 @@ public record LoginAnswer(String servers, List<X509Certificate> authorities, Str
         return "LoginAnswer[" + servers + "]";
     }
 
-    /** The service runs, and gives no token. */
+    /** Reports that the service runs but gives no token. */
     static final class Refusal extends IOException {
         private static final long serialVersionUID = 1L;
 

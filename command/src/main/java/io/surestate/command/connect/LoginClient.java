@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * Asks the login service of this host, or the agent of this node, for the identity of the caller's account.
  *
- * @param paths in the order in which they are tried; none on other hosts
+ * @param paths are the sockets in the order in which they are tried; other hosts have none
  */
 public record LoginClient(Caller caller, List<Path> paths) {
     private static final String VARIABLE = "SSCTL_LOGIN_SOCKET";
@@ -47,7 +47,7 @@ public record LoginClient(Caller caller, List<Path> paths) {
         return ask(failure -> {});
     }
 
-    /** As above, and reports the failure of the first socket even if another answers. */
+    /** Returns the first answer, and reports the failure of the first socket even if another answers. */
     public LoginAnswer ask(Consumer<String> passedOver) throws IOException {
         try {
             return askAt(paths.get(0));

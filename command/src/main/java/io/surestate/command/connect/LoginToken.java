@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 
 /** Supplies the token of a login socket to each call, and asks for a new one when it is due. Thread-safe; blocks while it asks. */
 public final class LoginToken implements Supplier<String> {
-    /** For which a token is still used once a new one is due. It lasts five minutes, and is due after one. */
+    /** A token is still used for this long once a new one is due. It lasts five minutes, and is due after one. */
     public static final Duration GRACE = Duration.ofMinutes(2);
-    /** For which a call waits for the service when the token is older than that. */
+    /** A call waits this long for the service when the token is past its {@link #GRACE}. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);

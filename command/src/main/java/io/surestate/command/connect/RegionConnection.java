@@ -17,7 +17,11 @@ import java.util.List;
 
 /** Connects to the region that {@code --region} names. The credentials of the usual cluster are never sent to another. */
 record RegionConnection(CliContext context, Connection connection, UserFiles files, String name) {
-    /** @param options the credentials of the command line */
+    /**
+     * Opens a session with the region's servers.
+     *
+     * @param options the credentials of the command line
+     */
     Session open(CredentialSetting.Source options, Duration timeout) {
         Names.labelProblem("--region", name).ifPresent(problem -> {
             throw CliException.usage(problem);

@@ -15,7 +15,7 @@ record ServerSetting(UserFiles files) {
     /**
      * Returns nothing if none of them has any.
      *
-     * @param option empty = not given
+     * @param option is empty if it was not given
      */
     Optional<List<Endpoint>> given(String option) {
         if (!option.isEmpty()) {
@@ -29,12 +29,12 @@ record ServerSetting(UserFiles files) {
         return configured.isEmpty() ? Optional.empty() : Optional.of(parse(files.file() + ": server", configured));
     }
 
-    /** As {@link #given}, or else this machine. */
+    /** Returns the {@link #given} servers, or else the one on this machine. */
     List<Endpoint> servers(String option) {
         return given(option).orElse(DEFAULT);
     }
 
-    /** Whether all are loopback addresses that a cluster does not list, as those of {@code ssctl dev} are. */
+    /** Returns whether all are loopback addresses that a cluster does not list, as those of {@code ssctl dev} are. */
     static boolean isOtherLocalCluster(List<Endpoint> servers, String cluster) {
         List<HostPort> listed = Stream.of(cluster.split(",", -1))
                 .flatMap(address -> HostPort.parse(address.strip()).stream())

@@ -37,7 +37,7 @@ public final class Session implements AutoCloseable {
 
     private static final int PAGE_SIZE = 1_000;
 
-    /** The methods that change nothing. */
+    /** This matches the methods that change nothing. */
     private static final Pattern READING = Pattern.compile("(Get|List|Explain|Read|Watch)[A-Z]\\w*|WhoAmI");
 
     private final ClusterClient client;
@@ -48,7 +48,11 @@ public final class Session implements AutoCloseable {
     private final AtomicBoolean called;
     private final AtomicBoolean explained = new AtomicBoolean();
 
-    /** @param onFirstCall may throw, to fail that call */
+    /**
+     * Holds the caller, and the callbacks for a session's first call and its first slow call.
+     *
+     * @param onFirstCall may throw, to fail that call
+     */
     record Hooks(Caller caller, Runnable onFirstCall, Runnable onSlowCall) {}
 
     Session(ClusterClient client, Duration timeout, String tenant, RandomGenerator random, Hooks hooks) {
@@ -83,17 +87,17 @@ public final class Session implements AutoCloseable {
         return client;
     }
 
-    /** A session for another tenant on the same connection, which ends when this one is closed. */
+    /** Returns a session for another tenant on the same connection, which ends when this one is closed. */
     public Session inTenant(String other) {
         return new Session(this, other);
     }
 
-    /** As {@link ClusterClient#call}, with the session's timeout. */
+    /** Makes a call as {@link ClusterClient#call} does, with the session's timeout. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
         return explaining(() -> clientFor(method).call(method, request, timeout), hooks.onSlowCall());
     }
 
-    /** For a large request, which may take long on a slow link: with at least this timeout. */
+    /** Makes a call with at least this timeout, since a large request may take long on a slow link. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration atLeast) {
         return clientFor(method).call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout);
     }
@@ -148,12 +152,12 @@ public final class Session implements AutoCloseable {
         };
     }
 
-    /** As {@link ClusterClient#stream}. */
+    /** Opens a stream as {@link ClusterClient#stream} does, with the session's timeout. */
     public <Q, R> AnswerStream<R> stream(MethodDescriptor<Q, R> method, Q request) {
         return clientFor(method).stream(method, request, timeout);
     }
 
-    /** As {@link ClusterClient#exec}. */
+    /** Starts a command as {@link ClusterClient#exec} does, with the session's timeout. */
     public ExecCall exec(ExecStart start) {
         return clientFor(JobsGrpc.getExecMethod()).exec(start, timeout);
     }
@@ -174,7 +178,7 @@ public final class Session implements AutoCloseable {
         return timeout;
     }
 
-    /** Empty = not given. */
+    /** Returns the tenant, or an empty string if none was given. */
     public String tenant() {
         return tenant;
     }
@@ -182,7 +186,7 @@ public final class Session implements AutoCloseable {
     /**
      * Creates the header of a mutation.
      *
-     * @param requestId empty = generate one
+     * @param requestId is empty if an id is to be generated
      */
     public RequestHeader header(String requestId) {
         return RequestHeader.newBuilder()
@@ -191,7 +195,7 @@ public final class Session implements AutoCloseable {
                 .build();
     }
 
-    /** The status as any server knows it, even without a quorum. */
+    /** Returns the status as any server knows it, even without a quorum. */
     public GetStatusResponse status() {
         GetStatusRequest stale = GetStatusRequest.newBuilder()
                 .setRead(ReadOptions.newBuilder().setStale(true))

@@ -3,7 +3,7 @@ package io.surestate.command.connect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user's own settings, {@code ~/.config/surestate/config.yaml}. Relative paths start at the file's directory.
+ * Holds the user's own settings, {@code ~/.config/surestate/config.yaml}. Relative paths start at the file's directory.
  *
  * @param server {@code host:port[,host:port...]}
  * @param ca PEM file with the cluster's certificate authority

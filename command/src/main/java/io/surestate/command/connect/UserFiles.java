@@ -31,17 +31,17 @@ final class UserFiles {
         this(context.environment(), context.home(), context.caller());
     }
 
-    /** The settings of this file alone, without any variable. */
+    /** Returns the settings of this file alone, without any variable. */
     UserFiles only(Path file) {
         return new UserFiles(Map.of(VARIABLE, file.toString()), home(), caller);
     }
 
-    /** Empty = not set. */
+    /** Returns the variable's value, or an empty string if it is not set. */
     String variable(String name) {
         return environment.getOrDefault(name, "");
     }
 
-    /** {@code HOME}, unless only the account's home directory has settings. */
+    /** Returns {@code HOME}, unless only the account's home directory has settings. */
     Path home() {
         if (home.isEmpty()) {
             Path named = Path.of(variable("HOME"));
@@ -56,7 +56,7 @@ final class UserFiles {
         return caller.status(candidate.resolve(BELOW_HOME)).isPresent();
     }
 
-    /** The user's own, even if a shared file is named. */
+    /** Returns the user's own directory of settings, even if a shared file is named. */
     Path directory() {
         String base = variable("XDG_CONFIG_HOME");
         return base.isEmpty() ? home().resolve(BELOW_HOME) : Path.of(base, "surestate");

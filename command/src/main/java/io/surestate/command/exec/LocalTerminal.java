@@ -14,7 +14,7 @@ final class LocalTerminal implements AutoCloseable {
     private final int rows;
     private final int columns;
 
-    /** @param raw whether to enter raw mode */
+    /** Reads the terminal's size and enters raw mode, if {@code raw} is set. */
     LocalTerminal(boolean raw) {
         String[] size = (raw ? stty("size") : "").split(" ", -1);
         boolean known = size.length == 2 && size[0].matches("[0-9]{1,4}") && size[1].matches("[0-9]{1,4}");
@@ -26,17 +26,17 @@ final class LocalTerminal implements AutoCloseable {
         }
     }
 
-    /** 0 = unknown. */
+    /** Returns the number of rows, or 0 if it is unknown. */
     int rows() {
         return rows;
     }
 
-    /** 0 = unknown. */
+    /** Returns the number of columns, or 0 if it is unknown. */
     int columns() {
         return columns;
     }
 
-    /** Returns the output of stty; empty on failure. */
+    /** Returns the output of stty, or an empty string if it fails. */
     private static String stty(String... words) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(words));

@@ -31,7 +31,7 @@ public final class RemoteCommand {
      * Names a task.
      *
      * @param job JOB or JOB/GROUP/INDEX
-     * @param node empty = any
+     * @param node is empty if any node will do
      */
     public static ExecStart task(String tenant, String job, String node) {
         ExecStart.Builder start = ExecStart.newBuilder().setTenant(tenant).setNode(node);
@@ -80,7 +80,7 @@ public final class RemoteCommand {
                     return answer.getEnd().getExitCode();
                 }
                 default -> {
-                    // Ignore message types of newer servers.
+                    // A message type of a newer server is ignored.
                 }
             }
         }

@@ -22,7 +22,7 @@ public record JobReader(CliContext context, Session session) {
                         .build());
     }
 
-    /** As {@link #get}, but outlasts a restart of the servers. */
+    /** Reads the job as {@link #get} does, but outlasts a restart of the servers. */
     public GetJobResponse getPatiently(String job) {
         long begun = context.time().millis();
         while (true) {

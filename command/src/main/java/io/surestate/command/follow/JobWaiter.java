@@ -27,14 +27,14 @@ public final class JobWaiter {
     private final Session session;
     private final PendingReason reason;
 
-    /** Whether the result is followed by what the job requested and used. */
+    /** This says whether the result is followed by what the job requested and used. */
     private final boolean withSizes;
 
     public JobWaiter(CliContext context, Session session) {
         this(context, session, true);
     }
 
-    /** For Slurm's commands, whose output programs read. */
+    /** Returns a waiter that prints no sizes. It is for Slurm's commands, whose output programs read. */
     public static JobWaiter terse(CliContext context, Session session) {
         return new JobWaiter(context, session, false);
     }
@@ -51,7 +51,7 @@ public final class JobWaiter {
         return await(job, Optional.empty());
     }
 
-    /** As {@link #await(String)}, at most {@code limit}. */
+    /** Waits as {@link #await(String)} does, but at most for {@code limit}. */
     public int await(String job, Optional<Duration> limit) {
         try (DetachNotice notice = new DetachNotice(context, session)) {
             return await(job, limit, notice);
@@ -91,7 +91,7 @@ public final class JobWaiter {
                         + Ages.length(limit.toMillis())));
     }
 
-    /** The job, or the transient error that prevented reading it. */
+    /** Holds the job, or the transient error that prevented reading it. */
     private record PollResult(Optional<Job> job, Optional<SurestateException> failure) {}
 
     private PollResult poll(String job, long lastResponseMillis) {

@@ -13,7 +13,11 @@ final class LineSink {
     private final byte[] prefix;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
-    /** @param prefix empty = bytes are passed on as they are */
+    /**
+     * Creates a sink that writes to this stream.
+     *
+     * @param prefix is empty if bytes are to be passed on as they are
+     */
     LineSink(PrintStream to, String prefix) {
         this.to = to;
         this.prefix = prefix.getBytes(StandardCharsets.UTF_8);
@@ -56,7 +60,7 @@ final class LineSink {
         }
     }
 
-    /** Also flushes. Print streams report failures only through checkError. */
+    /** Flushes the stream, and throws if it has failed. Print streams report failures only through checkError. */
     private void check() {
         if (to.checkError()) {
             throw new OutputClosedException();

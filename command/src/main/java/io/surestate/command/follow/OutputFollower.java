@@ -25,7 +25,7 @@ public final class OutputFollower {
     private final CliContext context;
     private final Session session;
     private final JobReader jobs;
-    /** What the prefix of each line begins with; empty = nothing. */
+    /** The prefix of each line begins with this, which may be empty. */
     private final String owner;
 
     public OutputFollower(CliContext context, Session session) {
@@ -104,7 +104,7 @@ public final class OutputFollower {
         follower.follow(TaskSelector.all(job + "/main/0").parsed(), follower.jobs.get(job));
     }
 
-    /** As {@link #followFirstTask}, for a job whose tasks each write their own output. */
+    /** Streams as {@link #followFirstTask} does, for a job whose tasks each write their own output. */
     public static void followAllTasks(CliContext context, Session session, String job) {
         OutputFollower follower = new OutputFollower(context, session);
         follower.follow(TaskSelector.all(job), follower.jobs.get(job));
@@ -129,7 +129,7 @@ public final class OutputFollower {
     }
 
     private void follow(TaskSelector choice, GetJobResponse first) {
-        // By task, the first attempt that is still to be shown.
+        // This maps each task to the first attempt that is still to be shown.
         Map<String, Integer> next = new HashMap<>();
         PendingReason reason = new PendingReason(context);
         PollInterval interval = new PollInterval(POLL_INTERVAL_MAX);

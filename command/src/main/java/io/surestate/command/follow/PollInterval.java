@@ -2,7 +2,7 @@ package io.surestate.command.follow;
 
 import java.time.Duration;
 
-/** The pauses between reads of a job: short at first, since many jobs start or end at once. Not thread-safe. */
+/** Chooses the pauses between reads of a job. They are short at first, since many jobs start or end at once. Not thread-safe. */
 public final class PollInterval {
     private static final Duration FIRST = Duration.ofMillis(10);
 

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /** Reads and formats what a job requested, used and should request. */
 public final class SizeReports {
-    /** Further groups are only in JSON. */
+    /** At most this many groups are shown. Further ones appear only in JSON. */
     private static final int SHOWN_MAX = 8;
 
     private SizeReports() {}
@@ -36,7 +36,9 @@ public final class SizeReports {
                 .toList();
     }
 
-    /** Empty if the leader is too old or does not answer. A job without a uid is the result of a dry run. */
+    /**
+     * Returns the job's reports, or none if the leader is too old or does not answer. A job without a uid is the result of a dry run.
+     */
     public static List<SizeReport> of(Session session, Job job) {
         GetJobSizesRequest.Builder request = GetJobSizesRequest.newBuilder().setTenant(job.getTenant());
         try {
@@ -56,7 +58,7 @@ public final class SizeReports {
                 || !report.getGranted().equals(report.getRequested());
     }
 
-    /** A table after an empty line; nothing if there is only the request to show. */
+    /** Returns a table after an empty line, or nothing if there is only the request to show. */
     public static String show(List<SizeReport> reports) {
         Table table = new Table("PER TASK", "REQUESTED", "GRANTED", "USED", "RECOMMENDED");
         List<SizeReport> shown =

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 final class TaskOutput {
     private static final Duration REOPEN = Duration.ofMillis(500);
 
-    /** About five seconds. */
+    /** The user is notified after this many failures in a row, which take about five seconds. */
     private static final int UNEXPLAINED_FAILURES = 10;
 
     private final CliContext context;
@@ -30,17 +30,17 @@ final class TaskOutput {
     private final Cursor primary;
     private final Cursor stderr;
 
-    /** Whether the agent sends both streams at once; older ones send only standard output. */
+    /** This says whether the agent sends both streams at once; older ones send only standard output. */
     private boolean interleaved;
 
-    /** Since the last response. */
+    /** This counts the failures since the last response. */
     private int failures;
 
     /**
      * Identifies the output to copy.
      *
-     * @param follow stream until the attempt ends
-     * @param prefix of each line, in brackets; empty = none
+     * @param follow says whether to stream until the attempt ends
+     * @param prefix is shown in brackets before each line, unless it is empty
      */
     record Source(TaskSelector choice, Task task, int attempt, boolean follow, String prefix) {
         String label() {
@@ -69,7 +69,10 @@ final class TaskOutput {
         stderr.sink.end();
     }
 
-    /** False if a followed attempt cannot be read to its end; following then goes on with the next. */
+    /**
+     * Copies the output from the cursor on. It returns false if a followed attempt cannot be read to its end; following then goes on
+     * with the next.
+     */
     private boolean copy(Cursor cursor) {
         boolean over = false;
         while (true) {
@@ -170,7 +173,7 @@ final class TaskOutput {
         context.err().println("ssctl: " + (wanted.prefix().isEmpty() ? wanted.label() : wanted.prefix()) + ": " + text);
     }
 
-    /** How far one stream has been copied. */
+    /** Records how far one stream has been copied. */
     private final class Cursor {
         private final OutputSource source;
         private final LineSink sink;

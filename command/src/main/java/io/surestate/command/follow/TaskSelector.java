@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
  * Selects the tasks whose output is shown.
  *
  * @param job name or uid
- * @param group empty = all
- * @param index negative = all
- * @param attempt 0 = the newest
- * @param sources one or both
+ * @param group is empty for all groups
+ * @param index is negative for all tasks
+ * @param attempt is 0 for the newest attempt
+ * @param sources are one or both of the output streams
  */
 public record TaskSelector(String job, String group, int index, int attempt, List<OutputSource> sources) {
     private static final int PARTS_OF_A_TASK = 3;
@@ -25,7 +25,7 @@ public record TaskSelector(String job, String group, int index, int attempt, Lis
         sources = List.copyOf(sources);
     }
 
-    /** Everything that a job's newest attempt writes. */
+    /** Returns everything that a job's newest attempt writes. */
     public static TaskSelector all(String job) {
         return new TaskSelector(
                 job, "", -1, 0, List.of(OutputSource.OUTPUT_SOURCE_STDOUT, OutputSource.OUTPUT_SOURCE_STDERR));
@@ -47,7 +47,7 @@ public record TaskSelector(String job, String group, int index, int attempt, Lis
         return new TaskSelector(other, group, index, attempt, sources);
     }
 
-    /** At least one task. */
+    /** Returns the selected tasks, and throws if there is none. */
     public List<Task> of(GetJobResponse reply) {
         Job found = reply.getJob();
         if (found.getStatus().hasArray()) {

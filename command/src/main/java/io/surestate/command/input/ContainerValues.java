@@ -9,14 +9,14 @@ import java.util.List;
 public final class ContainerValues {
     private ContainerValues() {}
 
-    /** Whether the name is that of a squashfs file, which only a step of srun can use. */
+    /** Returns whether the name is that of a squashfs file, which only a step of srun can use. */
     public static boolean isSquashfs(String image) {
         return image.matches(".*\\.(sqsh|sqfs|squashfs)");
     }
 
     /**
-     * Also takes {@code docker://IMAGE} and {@code [USER@]REGISTRY#IMAGE}, whose user the job's pull secret replaces. A path that
-     * begins with a dot becomes absolute.
+     * Parses an image. It also takes {@code docker://IMAGE} and {@code [USER@]REGISTRY#IMAGE}, whose user the job's pull secret
+     * replaces. A path that begins with a dot becomes absolute.
      */
     public static String image(String option, String text, Submitter submitter) {
         if (isSquashfs(text) || text.endsWith(".sif")) {
@@ -38,7 +38,7 @@ public final class ContainerValues {
         return reference;
     }
 
-    /** {@code SOURCE[:TARGET][:ro|rw]}. */
+    /** Parses a mount in the form {@code SOURCE[:TARGET][:ro|rw]}. */
     public static Mount mount(String option, String text, Submitter submitter) {
         List<String> parts = new ArrayList<>(List.of(text.split(":", -1)));
         String last = parts.get(parts.size() - 1);

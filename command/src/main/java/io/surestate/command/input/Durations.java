@@ -18,7 +18,7 @@ public final class Durations {
         }
     }
 
-    /** As {@link #of}; empty for no text, {@code infinite} or {@code unlimited}. */
+    /** Parses a limit as {@link #of} does. The result is empty for no text, {@code infinite} or {@code unlimited}. */
     public static Optional<Duration> limit(String option, String typed) {
         return typed.matches("(?i)(infinite|unlimited)?") ? Optional.empty() : Optional.of(of(option, typed));
     }

@@ -16,7 +16,7 @@ public final class GeneratedName {
         return generate(program, LETTERS, random);
     }
 
-    /** With enough letters that thousands of live jobs of one script do not collide. */
+    /** Derives a name with enough letters that thousands of live jobs of one script do not collide. */
     public static String ofMany(String program, RandomGenerator random) {
         return generate(program, 2 * LETTERS, random);
     }

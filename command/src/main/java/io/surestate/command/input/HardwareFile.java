@@ -24,9 +24,9 @@ import java.util.Optional;
 /**
  * Reads a hardware file named on the command line. Immutable.
  *
- * @param file {@code -} = standard input
- * @param model device model if the file omits it; empty = unknown
- * @param name node name for a single-node file; empty = from the file's content or name
+ * @param file is {@code -} for standard input
+ * @param model is the device model if the file omits it, or empty if it is unknown
+ * @param name names the node of a single-node file; if it is empty, the file's content or name does
  */
 public record HardwareFile(String file, HardwareFormat format, String model, String name) {
     private static final String STANDARD_INPUT = "-";
@@ -59,7 +59,7 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
         return new HardwareSource(source, text(source, in), model, path -> included(file, path));
     }
 
-    /** Regular files only: opening a pipe could block forever. */
+    /** Reads an included file only if it is a regular one, since opening a pipe could block forever. */
     private Optional<HardwareSource> included(String including, String path) {
         try {
             Path target = Path.of(including).resolveSibling(path);

@@ -17,7 +17,7 @@ public final class ManifestDirectory {
 
     private ManifestDirectory() {}
 
-    /** The YAML and JSON files directly in a directory, by name and without hidden ones. */
+    /** Returns the YAML and JSON files directly in a directory, by name and without hidden ones. */
     public static List<Path> list(Caller caller, Path directory) {
         caller.requireOwnProcess();
         try (Stream<Path> entries = Files.list(directory)) {

@@ -34,8 +34,8 @@ public final class ManifestFiles {
     /**
      * Reads and parses a whole file.
      *
-     * @param file {@code -} = {@code in}
-     * @param what the file is, such as "a job file"
+     * @param file is {@code -} to read {@code in}
+     * @param what says what the file is, such as "a job file"
      */
     public static <T> T read(Caller caller, String file, InputStream in, String what, Parser<T> parser) {
         if (file.equals(STANDARD_INPUT)) {

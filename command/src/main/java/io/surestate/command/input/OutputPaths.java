@@ -38,7 +38,7 @@ public final class OutputPaths {
         return Stream.of("/tmp", "/var/tmp", "/dev/shm").anyMatch(path.normalize()::startsWith);
     }
 
-    /** Empty for a file in the task's own directory. */
+    /** Returns the absolute path of an output file, or empty for a file in the task's own directory. */
     private static Optional<Path> path(TaskGroup group, String name) {
         String directory = group.getImage().isEmpty() && !group.getWorkingDir().isEmpty()
                 ? group.getWorkingDir()

@@ -13,7 +13,7 @@ public final class ProcFiles {
 
     private ProcFiles() {}
 
-    /** Takes a name such as {@code self/limits}; empty on other systems than Linux. */
+    /** Reads a file such as {@code self/limits}. The result is empty on other systems than Linux. */
     public static Optional<String> read(Caller caller, String name) {
         try {
             return Optional.of(new String(caller.read(Path.of("/proc", name), BYTES_MAX), StandardCharsets.ISO_8859_1));

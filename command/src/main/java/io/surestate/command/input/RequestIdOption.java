@@ -2,7 +2,7 @@ package io.surestate.command.input;
 
 import picocli.CommandLine.Option;
 
-/** The {@code --request-id} option of mutating commands. */
+/** Declares the {@code --request-id} option of mutating commands. */
 public final class RequestIdOption {
     @Option(
             names = "--request-id",
@@ -11,7 +11,7 @@ public final class RequestIdOption {
                     "Retry a request whose outcome is unknown: an id takes effect at most once. Default: a new id.")
     private String requestId = "";
 
-    /** Empty = not given. */
+    /** Returns the request id, or an empty string if none was given. */
     public String requestId() {
         return requestId;
     }

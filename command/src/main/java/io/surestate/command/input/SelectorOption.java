@@ -5,7 +5,7 @@ import io.surestate.command.CliException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option that filters jobs by label. */
+/** Declares the option that filters jobs by label. */
 public final class SelectorOption {
     @Option(
             names = {"-l", "--selector"},

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The circumstances of a submission.
+ * Describes the circumstances of a submission.
  *
  * @param directory the absolute working directory
  * @param caller has the submitting process's files
- * @param now in the zone of local times
+ * @param now is in the zone of local times
  * @param warnings takes one line per warning
  */
 public record Submitter(
         Map<String, String> environment, Path directory, Caller caller, ZonedDateTime now, Consumer<String> warnings) {
-    /** Of this process. */
+    /** Describes a submission by this process. */
     public Submitter(Map<String, String> environment, Path directory, ZonedDateTime now, Consumer<String> warnings) {
         this(environment, directory, Caller.SELF, now, warnings);
     }
@@ -46,7 +46,7 @@ public record Submitter(
         return proc("sys/kernel/hostname").map(String::strip).orElse("localhost");
     }
 
-    /** A file below {@code /proc}, such as {@code self/status}, as the submitting process sees it. */
+    /** Returns a file below {@code /proc}, such as {@code self/status}, as the submitting process sees it. */
     public Optional<String> proc(String name) {
         return ProcFiles.read(caller, name);
     }

@@ -99,12 +99,12 @@ public final class Times {
         throw Values.bad(option, given, Quantity.formatDuration(least) + " to " + Quantity.formatDuration(most));
     }
 
-    /** A time of day means its next occurrence. */
+    /** Parses a point in time, where a time of day means its next occurrence. */
     public static long futureMillis(String option, String text, ZonedDateTime now) {
         return millis(option, text, now, true);
     }
 
-    /** A time of day means today's. */
+    /** Parses a point in time, where a time of day means today's. */
     public static long pastMillis(String option, String text, ZonedDateTime now) {
         return millis(option, text, now, false);
     }

@@ -65,7 +65,7 @@ public final class Values {
                 .build();
     }
 
-    /** The non-empty items of a comma-separated list. */
+    /** Returns the non-empty items of a comma-separated list. */
     public static List<String> list(String text) {
         return Stream.of(text.split(",", -1))
                 .map(String::strip)

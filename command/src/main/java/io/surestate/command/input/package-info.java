@@ -1,4 +1,7 @@
-/** User input: files, request ids and confirmation prompts. */
+/**
+ * Reads what the user gives a command: option values, manifest and hardware files, confirmations and the circumstances of a
+ * submission.
+ */
 @NullMarked
 package io.surestate.command.input;
 

@@ -33,7 +33,10 @@ public record Requeues(Session session, JobLookup jobs) {
         }
     }
 
-    /** The ids for requeueing all of a job: itself, but of an array only if that is live, and then each finished element. */
+    /**
+     * Returns the ids for requeueing all of a job. For an array, they are its own id if it is live, and then that of each finished
+     * element.
+     */
     public List<String> idsOf(Job job) {
         if (!job.getStatus().hasArray()) {
             return List.of(job.getUid());

@@ -1,4 +1,4 @@
-/** Finds and changes jobs, for the commands of ssctl and of Slurm. */
+/** Finds and changes jobs and reads their live usage, for the commands of ssctl and of Slurm. */
 @NullMarked
 package io.surestate.command.job;
 

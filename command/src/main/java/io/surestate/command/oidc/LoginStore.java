@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The stored login for one cluster, in a directory with a private file per cluster. Safe for concurrent threads and processes. */
+/** Stores the login for one cluster, in a directory with a private file per cluster. Concurrent threads and processes may use it. */
 public final class LoginStore {
     /** A file lock excludes only other processes. */
     private static final Object THREADS = new Object();
@@ -32,7 +32,7 @@ public final class LoginStore {
     private final List<String> servers;
     private final HttpsProxy proxy;
 
-    /** A login, valid for the servers and the CA file with which it was made. */
+    /** Holds a login, which is valid for the servers and the CA file with which it was made. */
     public record Entry(String ca, List<String> servers, OidcClient client, OidcTokens tokens) {
         public Entry {
             servers = List.copyOf(servers);
@@ -41,7 +41,7 @@ public final class LoginStore {
         }
     }
 
-    /** A login with the store that refreshes it. Equal ones give equal tokens, through the same proxy. */
+    /** Pairs a login with the store that refreshes it. Equal ones give equal tokens, through the same proxy. */
     public record Login(LoginStore store, Entry entry) {
         /** Supplies the ID token, and refreshes it when it is about to expire. */
         public Supplier<String> token(InstantSource time) {
@@ -61,14 +61,14 @@ public final class LoginStore {
                 servers.stream().map(Endpoint::toString).sorted().distinct().toList();
     }
 
-    /** The login that covers all of the servers. */
+    /** Returns the login that covers all of the servers. */
     public Optional<Entry> find() {
         return entries().stream()
                 .filter(entry -> entry.servers().containsAll(servers))
                 .findFirst();
     }
 
-    /** As {@link #find}, for use in calls. */
+    /** Returns the login that {@link #find} does, for use in calls. */
     public Optional<Login> login() {
         return find().map(entry -> new Login(this, entry));
     }

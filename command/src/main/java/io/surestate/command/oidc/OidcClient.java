@@ -15,7 +15,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 
-/** A public OAuth client: the device authorization grant, token refresh and revocation. Blocks. */
+/** Acts as a public OAuth client for the device authorization grant, token refresh and revocation. Its methods block. */
 public record OidcClient(OidcProvider provider, String clientId) {
     private static final String DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code";
     private static final long INTERVAL_SECONDS = 5;
@@ -27,7 +27,7 @@ public record OidcClient(OidcProvider provider, String clientId) {
         Objects.requireNonNull(clientId);
     }
 
-    /** The same client, reaching its provider through this proxy. */
+    /** Returns the same client, reaching its provider through this proxy. */
     OidcClient through(HttpsProxy proxy) {
         return new OidcClient(new OidcProvider(provider.issuer(), provider.ca(), proxy), clientId);
     }

@@ -8,10 +8,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The tokens of a login.
+ * Holds the tokens of a login.
  *
- * @param refreshToken empty = the provider issued none
- * @param obtainedMillis by the local clock, which is never compared with the provider's
+ * @param refreshToken is empty if the provider issued none
+ * @param obtainedMillis is a time of the local clock, which is never compared with the provider's
  */
 public record OidcTokens(String idToken, String refreshToken, long obtainedMillis, long lifetimeMillis) {
     public OidcTokens {
@@ -28,7 +28,7 @@ public record OidcTokens(String idToken, String refreshToken, long obtainedMilli
                 lifetimeMillis(idToken));
     }
 
-    /** Unverified: the servers check the token. */
+    /** Reads the token's lifetime without verifying it, since the servers check the token. */
     private static long lifetimeMillis(String idToken) throws IOException {
         try {
             JsonNode claims = new ObjectMapper().readTree(Base64.getUrlDecoder().decode(idToken.split("\\.", -1)[1]));
@@ -40,7 +40,7 @@ public record OidcTokens(String idToken, String refreshToken, long obtainedMilli
         }
     }
 
-    /** After three quarters of the lifetime, or if the clock was set back. */
+    /** Returns whether three quarters of the lifetime have passed, or the clock was set back. */
     boolean needsRefresh(long nowMillis) {
         return nowMillis < obtainedMillis || nowMillis - obtainedMillis >= lifetimeMillis / 4 * 3;
     }

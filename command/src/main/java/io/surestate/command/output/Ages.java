@@ -27,22 +27,22 @@ public final class Ages {
         this.nowMillis = clusterMillis + wallOffsetMillis;
     }
 
-    /** As of a server's answer. */
+    /** Returns a formatter for the time of a server's answer. */
     public static Ages of(GetStatusResponse status) {
         return new Ages(ClusterTime.of(status), status.getMeta().getWallOffsetMillis());
     }
 
-    /** Now, as a timestamp. */
+    /** Returns the present as a timestamp. */
     public long nowMillis() {
         return nowMillis;
     }
 
-    /** How long ago; empty for 0. */
+    /** Returns how long ago a timestamp was, or an empty string for 0. */
     public String since(long millis) {
         return millis == 0 ? "" : length(nowMillis - millis);
     }
 
-    /** How long until a deadline: {@code in 5s}, {@code over}; empty for 0. */
+    /** Returns how long it is until a deadline, such as {@code in 5s} or {@code over}, or an empty string for 0. */
     public String until(long millis) {
         if (millis == 0) {
             return "";
@@ -50,20 +50,17 @@ public final class Ages {
         return millis <= clusterMillis ? "over" : "in " + length(millis - clusterMillis);
     }
 
-    /** From {@code start} to {@code end}, or to now if that is 0; empty if it never started. */
+    /** Returns the time from {@code start} to {@code end}, or to now if that is 0. It is empty if {@code start} is 0. */
     public String between(long start, long end) {
         return start == 0 ? "" : length((end == 0 ? nowMillis : end) - start);
     }
 
-    /**
-     * Returns a job's productive time so far; {@code silentSinceMillis} as for {@link EffectiveTime#of(JobStatus, long,
-     * long)}.
-     */
+    /** Returns a job's productive time so far; {@code silentSinceMillis} is as for {@link EffectiveTime#of(JobStatus, long, long)}. */
     public EffectiveTime effective(JobStatus status, long silentSinceMillis) {
         return EffectiveTime.of(status, nowMillis, silentSinceMillis);
     }
 
-    /** A duration in its two largest units: {@code 5s}, {@code 3m20s}, {@code 2h5m}, {@code 4d3h}. */
+    /** Formats a duration in its two largest units: {@code 5s}, {@code 3m20s}, {@code 2h5m}, {@code 4d3h}. */
     public static String length(long millis) {
         long seconds = Math.max(0, millis) / 1000;
         if (seconds < MINUTE) {
@@ -82,12 +79,12 @@ public final class Ages {
         return large + largeUnit + (small == 0 ? "" : small + smallUnit);
     }
 
-    /** Date and time in UTC: {@code 2026-09-21 14:13:20}. */
+    /** Formats the date and time in UTC: {@code 2026-09-21 14:13:20}. */
     public static String moment(long millis) {
         return MOMENT.format(Instant.ofEpochMilli(millis));
     }
 
-    /** Time of day in UTC. */
+    /** Formats the time of day in UTC. */
     public static String clock(long millis) {
         return CLOCK.format(Instant.ofEpochMilli(millis));
     }

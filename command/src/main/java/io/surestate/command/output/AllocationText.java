@@ -11,9 +11,9 @@ public final class AllocationText {
     private AllocationText() {}
 
     /**
-     * {@code job NAME/group/index} or {@code name NAME}.
+     * Returns {@code job NAME/group/index} or {@code name NAME}.
      *
-     * @param jobName empty = not known; its uid is shown then
+     * @param jobName is empty if it is not known, and the job's uid is shown then
      */
     public static String owner(Allocation allocation, String jobName) {
         if (!allocation.hasTask()) {
@@ -24,7 +24,7 @@ public final class AllocationText {
                 + task.getIndex();
     }
 
-    /** Ordinals: {@code 0,1,4:500m}; empty if it has none. */
+    /** Returns the ordinals of the allocation's devices, such as {@code 0,1,4:500m}, or an empty string if it has none. */
     public static String devices(Allocation allocation) {
         return String.join(
                 ",",

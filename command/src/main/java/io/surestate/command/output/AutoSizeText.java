@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The amounts to learn as options name them, such as {@code memory,cpu}. */
+/** Converts the amounts to learn as options name them, such as {@code memory,cpu}. */
 public final class AutoSizeText {
     private AutoSizeText() {}
 
-    /** An error names {@code expected} as what else the option takes. */
+    /** Parses a list of amounts. An error names {@code expected} as what else the option takes. */
     public static List<AutoSize> parse(String option, String text, String expected) {
         return Stream.of(text.split(",", -1))
                 .map(word -> switch (word.strip().toLowerCase(Locale.ROOT)) {

@@ -31,7 +31,7 @@ public final class LossTable {
         };
     }
 
-    /** One row for each cause, with its largest jobs and nodes. */
+    /** Returns one row for each cause, with its largest jobs and nodes. */
     public static String of(LossStatement statement) {
         Table table = new Table("CAUSE", "DEVICE-HOURS", "SHARE", "JOBS", "NODES");
         for (Loss loss : statement.getCausesList()) {

@@ -1,11 +1,11 @@
 package io.surestate.command.output;
 
-/** The formats of the {@code --output} option. */
+/** Lists the formats of the {@code --output} option. */
 public enum OutputFormat {
-    /** Human-readable text. */
+    /** The output is human-readable text. */
     TABLE,
     JSON,
     YAML,
-    /** Names alone, one a line. */
+    /** The output has only names, one a line. */
     NAME
 }

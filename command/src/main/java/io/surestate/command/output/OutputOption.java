@@ -2,7 +2,7 @@ package io.surestate.command.output;
 
 import picocli.CommandLine.Option;
 
-/** The {@code --output} option. */
+/** Declares the {@code --output} option. */
 public final class OutputOption {
     @Option(
             names = {"-o", "--output"},

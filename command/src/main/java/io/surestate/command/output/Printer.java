@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /** Prints results in the requested output format. Not thread-safe. */
 public final class Printer {
-    /** One document a line, for programs that read line by line. */
+    /** This writes one document a line, for programs that read line by line. */
     private static final Opener JSON_LINES = text -> Documents.json(text).setPrettyPrinter(new MinimalPrettyPrinter());
 
     private final PrintStream out;
@@ -32,7 +32,7 @@ public final class Printer {
     /**
      * Prints one resource.
      *
-     * @param table evaluated only for table output
+     * @param table is evaluated only for table output
      */
     public void one(Resource resource, Supplier<String> table) {
         switch (format) {
@@ -45,7 +45,7 @@ public final class Printer {
     /**
      * Prints resources as an object that contains one list.
      *
-     * @param key of the list
+     * @param key names the list
      */
     public void many(String key, List<Resource> resources, Supplier<String> table) {
         switch (format) {
@@ -59,7 +59,7 @@ public final class Printer {
         }
     }
 
-    /** As {@link #many}, for messages that are printed without additional fields. */
+    /** Prints as {@link #many} does, for messages that have no additional fields. */
     public <M extends Message> void messages(
             String key, List<M> messages, Function<M, String> name, Supplier<String> table) {
         many(

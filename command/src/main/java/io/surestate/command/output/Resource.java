@@ -6,7 +6,7 @@ import io.surestate.manifest.dialect.ManifestWriter;
 import java.io.IOException;
 
 /**
- * A printable result.
+ * Holds a printable result.
  *
  * @param name identifies it in other commands
  */

@@ -11,7 +11,11 @@ public final class Table {
     private final List<String[]> rows = new ArrayList<>();
     private int[] widths = {};
 
-    /** @param heading one cell a column; none = no heading line */
+    /**
+     * Creates a table without rows.
+     *
+     * @param heading has one cell a column, or none for a table without a heading line
+     */
     public Table(String... heading) {
         if (heading.length > 0) {
             add(heading.clone());

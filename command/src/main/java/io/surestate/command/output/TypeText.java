@@ -14,7 +14,7 @@ public final class TypeText {
         return name(JobTypes.effective(spec));
     }
 
-    /** With its source, if the job records one. */
+    /** Returns the type with its source, if the job records one. */
     public static String explained(JobSpec spec) {
         return spec.hasClassification() ? explained(spec.getClassification()) : name(spec);
     }

@@ -1,4 +1,4 @@
-/** Output formats: tables, JSON and YAML in the manifest dialect, and bare names. */
+/** Prints results as tables, as JSON and YAML in the manifest dialect, or as bare names, and formats times and sizes for them. */
 @NullMarked
 package io.surestate.command.output;
 

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The umask, soft limits and group that a submission passes on. Without {@code /proc}, there are none.
+ * Holds the umask, soft limits and group that a submission passes on. Without {@code /proc}, there are none.
  *
- * @param umask in octal
- * @param soft by Slurm's names; a number or {@code unlimited}
+ * @param umask is in octal
+ * @param soft maps Slurm's names to a number or {@code unlimited}
  */
 public record CallerLimits(Optional<String> umask, Map<String, String> soft, Optional<SubmitterIds> ids) {
-    /** By Slurm's name, that in /proc/PID/limits. */
+    /** This maps Slurm's name of each limit to its label in /proc/PID/limits. */
     private static final Map<String, String> LABELS = new TreeMap<>(Map.of(
             "AS",
             "address space",
@@ -62,7 +62,7 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft, Opt
         Map<String, String> soft = new TreeMap<>();
         LABELS.forEach((name, label) ->
                 find("Max " + label + " +([0-9]+|unlimited)", limits).ifPresent(value -> soft.put(name, value)));
-        // The launcher of ssctl saves it, because Java raises it.
+        // The launcher of ssctl saves the limit on open files, because Java raises it.
         find("([0-9]+|unlimited)$", environment.getOrDefault("SURESTATE_CALLER_NOFILE", ""))
                 .ifPresent(value -> soft.put("NOFILE", value));
         return new CallerLimits(

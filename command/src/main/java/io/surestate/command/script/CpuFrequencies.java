@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Slurm's {@code --cpu-freq=p1[-p2][:governor]}, of which only the highest frequency counts. */
+/** Parses Slurm's {@code --cpu-freq=p1[-p2][:governor]}, of which only the highest frequency counts. */
 public final class CpuFrequencies {
     private static final String VALUE = "[0-9]{1,8}|low|medium|highm1|high";
     private static final Pattern FORM = Pattern.compile("(?i)(?:(?:" + VALUE + ")-)?(" + VALUE + ")(?::[a-z]+)?");
 
     private CpuFrequencies() {}
 
-    /** As a task's {@code cpuFrequency}; empty if the text names no frequency that a processor could have. */
+    /** Returns the value as a task's {@code cpuFrequency}, or empty if the text names no frequency that a processor could have. */
     public static Optional<String> ofSlurm(String text) {
         return Optional.of(FORM.matcher(text))
                 .filter(Matcher::matches)

@@ -65,7 +65,7 @@ public final class DependencyList {
         return Dependency.toMessage(all).toBuilder().setAny(any).build();
     }
 
-    /** The dependencies that the job still waits for; empty if there are none. */
+    /** Returns the dependencies that the job still waits for, or an empty string if there are none. */
     public static String describe(Job job) {
         List<Dependency> open = Dependency.listOf(job.getStatus().getWaitingFor());
         List<Dependency> never = Dependency.listOf(job.getStatus().getNeverSatisfied());

@@ -8,7 +8,11 @@ import java.util.List;
 final class DirectiveWords {
     private DirectiveWords() {}
 
-    /** @param slurm whether a backslash escapes and a comment can begin inside a word, as under sbatch */
+    /**
+     * Returns the words of a directive's text.
+     *
+     * @param slurm whether a backslash escapes and a comment can begin inside a word, as under sbatch
+     */
     static List<String> split(String where, String text, boolean slurm) {
         List<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();

@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of Slurm's generic resources: {@code NAME[:TYPE][:COUNT]}.
+ * Describes one of Slurm's generic resources: {@code NAME[:TYPE][:COUNT]}.
  *
- * @param type empty = any
+ * @param type is empty if any type will do
  */
 public record Gres(String name, String type, long count) {
     private static final Pattern FORM =
@@ -65,7 +65,7 @@ public record Gres(String name, String type, long count) {
         return parse(option, text, "gpu:", "[TYPE:]COUNT, such as 2 or a100:8");
     }
 
-    /** The GPUs that each task alone sees under this value of {@code --gpu-bind}, if it says so. */
+    /** Returns the GPUs that each task alone sees under this value of {@code --gpu-bind}, if it says so. */
     public static Optional<Integer> boundPerTask(String binding) {
         Matcher bound = BOUND.matcher(binding);
         return bound.matches()

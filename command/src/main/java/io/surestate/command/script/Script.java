@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A batch script and its directives.
+ * Holds a batch script and its directives.
  *
  * @param source the file's name, for messages
- * @param text with Unix line ends and without a byte order mark
+ * @param text has Unix line ends and no byte order mark
  */
 public record Script(String source, String text) {
     public static final String SBATCH = "#SBATCH";
@@ -30,13 +30,13 @@ public record Script(String source, String text) {
             Pattern.compile("\\h*+#?[!$]?\\h*+([A-Za-z]{3,12}):?\\h*+[-\u2013\u2014].*");
 
     /**
-     * One line of options.
+     * Holds one line of options.
      *
      * @param where file and line, for messages
      */
     public record Directive(String where, List<String> words) {}
 
-    /** Also true of an sbatch script that lacks its first line, so that the error can say so. */
+    /** Returns whether the text is a script. That includes an sbatch script that lacks its first line, so that the error can say so. */
     public static boolean isOne(String text) {
         return Stream.of("#!", "\uFEFF#!", SBATCH).anyMatch(text.stripLeading()::startsWith);
     }
@@ -62,7 +62,7 @@ public record Script(String source, String text) {
         return new Script(source, text);
     }
 
-    /** As the kernel reads it: a program, and all the rest as one argument. */
+    /** Returns the interpreter as the kernel reads it: a program, and all the rest as one argument. */
     public List<String> interpreter() {
         return List.of(
                 text.lines().findFirst().orElseThrow().substring(2).strip().split("\\s+", 2));
@@ -72,12 +72,12 @@ public record Script(String source, String text) {
         return source.substring(source.lastIndexOf('/') + 1);
     }
 
-    /** Whether a directive of this kind counts. */
+    /** Returns whether a directive of this kind counts. */
     public boolean has(String marker) {
         return header(marker).stream().anyMatch(line -> line.startsWith(marker));
     }
 
-    /** The lines before the first command. Unlike Slurm, {@code #SURESTATE} lets shell settings come first. */
+    /** Returns the lines before the first command. Unlike Slurm, {@code #SURESTATE} lets shell settings come first. */
     private List<String> header(String marker) {
         return text.lines()
                 .takeWhile(line -> line.isBlank()
@@ -123,7 +123,7 @@ public record Script(String source, String text) {
             }
         }
         Matcher lookalike = LOOKALIKE.matcher(line);
-        // A call of sbatch, or a comment that shows one.
+        // The line may be a call of sbatch, or a comment that shows one.
         if (!lookalike.matches()
                 || (!line.matches("#\\w.*") && !lookalike.group(1).matches("[A-Z]{2}.*"))) {
             return Optional.empty();

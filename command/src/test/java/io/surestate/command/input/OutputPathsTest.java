@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OutputPathsTest implements Caller {
-    /** Whether each file that the caller sees is writable. It cannot search /closed. */
+    /** This says whether each file that the caller sees is writable. The caller cannot search /closed. */
     private static final Map<String, Boolean> FILES = Map.of(
             "/",
             false,

@@ -18,7 +18,7 @@ final class RankTableVariables {
     /** MindSpore reads it too. It would prefer MINDSPORE_HCCL_CONFIG_PATH to a script's own table, so that is never set. */
     private static final String HCCL = "RANK_TABLE_FILE";
 
-    /** The name in MindIE before 2.1, which torch_npu ignores. */
+    /** This is the name in MindIE before 2.1, which torch_npu ignores. */
     private static final String MINDIE = "RANKTABLEFILE";
 
     private static final String REQUEST = "SSCTL_RANK_TABLE";

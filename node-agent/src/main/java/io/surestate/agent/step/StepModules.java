@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One version of the Perl modules of the step runtime. Immutable.
+ * Holds one version of the Perl modules of the step runtime. Immutable.
  *
- * @param texts by their paths below Perl's {@code @INC}
+ * @param texts are keyed by their paths below Perl's {@code @INC}
  */
 record StepModules(SortedMap<String, String> texts) {
     private static final List<String> NAMES = List.of(

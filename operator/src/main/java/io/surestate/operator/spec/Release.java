@@ -9,12 +9,12 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
- * A version that the operator can run.
+ * Describes a version that the operator can run.
  *
  * @param featureLevel the newest that its servers support
  */
 public record Release(String version, int featureLevel) {
-    /** Oldest first. 0.1.0 is absent because it has no TLS. */
+    /** The oldest release comes first. 0.1.0 is absent because it has no TLS. */
     public static final List<Release> KNOWN = List.of(
             new Release("0.2.0", 7),
             new Release("0.3.0", 8),
@@ -27,7 +27,7 @@ public record Release(String version, int featureLevel) {
     private static final int MEMBERS_LEVEL = 10;
     private static final int EXTENDED_TEMPLATE_LEVEL = 9;
 
-    /** The release of this version; a {@link Problem} if there is none. */
+    /** Returns the release of this version, or throws a {@link Problem} if there is none. */
     public static Release of(String version) {
         return KNOWN.stream()
                 .filter(release -> release.version.equals(version))
@@ -38,7 +38,7 @@ public record Release(String version, int featureLevel) {
                                 + "). For a newer version, upgrade the operator first."));
     }
 
-    /** A {@link Problem} if its servers could not open the data of a cluster at this level. */
+    /** Throws a {@link Problem} if its servers could not open the data of a cluster at this level. */
     public void requireSupports(int clusterLevel) {
         if (featureLevel < clusterLevel) {
             throw new Problem(
@@ -48,7 +48,7 @@ public record Release(String version, int featureLevel) {
         }
     }
 
-    /** A {@link Problem} if a server of a cluster at this level could drop a field of the object, and report success. */
+    /** Throws a {@link Problem} if a server of a cluster at this level could drop a field of the object, and report success. */
     public static void requireKnownFields(ConfigResource object, IntSupplier clusterLevel) {
         if (AttestationPolicies.hasLaunchRules(object.getAttestation())
                 && clusterLevel.getAsInt() < SNP_LAUNCH_RULES_LEVEL) {
@@ -72,7 +72,7 @@ public record Release(String version, int featureLevel) {
         }
     }
 
-    /** Whether its servers know the key {@code secretKeyFile}. */
+    /** Returns whether its servers know the key {@code secretKeyFile}. */
     public boolean hasSecrets() {
         return featureLevel >= SECRETS_LEVEL;
     }

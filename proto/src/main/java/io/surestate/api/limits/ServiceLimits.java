@@ -1,21 +1,21 @@
 package io.surestate.api.limits;
 
-/** Bounds and defaults of services, their replicas and their probes. */
+/** Defines the bounds and defaults of services, their replicas and their probes. */
 public interface ServiceLimits {
     int SERVICES_MAX = 1_000;
 
     int SERVICES_PER_TENANT_MAX = 100;
 
-    /** Desired replicas of one service. */
+    /** One service may have this many desired replicas. */
     int REPLICAS_MAX = 500;
 
-    /** Each replica is a copy of it. */
+    /** A template may be this large, since each replica is a copy of it. */
     int TEMPLATE_BYTES_MAX = 64 << 10;
 
-    /** Replicas that one step submits, and services that submit any in one pass of the controller. */
+    /** One step submits at most this many replicas, and at most this many services submit any in one pass of the controller. */
     int SUBMISSIONS_MAX = 16;
 
-    /** Tasks that one log entry creates, unless a single replica has more. */
+    /** One log entry creates at most this many tasks, unless a single replica has more. */
     int TASKS_PER_STEP_MAX = 1_000;
 
     int PATH_CHARS_MAX = 1_024;
@@ -36,7 +36,7 @@ public interface ServiceLimits {
 
     int FAILURE_THRESHOLD_DEFAULT = 3;
 
-    /** Of the startup timeout, the unready timeout and the delay of scaling down. */
+    /** These bound the startup timeout, the unready timeout and the delay of scaling down. */
     long WAIT_MILLIS_MIN = 1_000;
 
     long WAIT_MILLIS_MAX = 86_400_000;
@@ -59,25 +59,25 @@ public interface ServiceLimits {
 
     long STOP_DELAY_MILLIS_MAX = 2 * 60_000;
 
-    /** Twice the interval at which Traefik polls by default. */
+    /** This is twice the interval at which Traefik polls by default. */
     long STOP_DELAY_MILLIS_DEFAULT = 10_000;
 
     int METRICS_MAX = 4;
 
-    /** Of a page of metrics. */
+    /** A page of metrics may be this large. */
     int METRICS_BYTES_MAX = 4 << 20;
 
     long BACKOFF_MILLIS_MIN = 1_000;
 
     long BACKOFF_MILLIS_MAX = 5 * 60_000;
 
-    /** After the cluster has refused the job of a replica. */
+    /** The controller waits this long after the cluster has refused the job of a replica. */
     long REFUSAL_BACKOFF_MILLIS = 10_000;
 
     /** After this long without a failure, the backoff begins anew. */
     long BACKOFF_RESET_MILLIS = 10 * 60_000;
 
-    /** Failures of its replicas after which the rollout of a version stops. */
+    /** The rollout of a version stops after this many failures of its replicas. */
     int ROLLOUT_FAILURES_MAX = 3;
 
     /** A replacement that is queued this long has found no room. */

@@ -33,9 +33,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The built-in scheduler of a cluster: completes gangs that restart in place, runs a {@link JobQueue} over its nodes, then preempts, then grows running gangs.
- * The caller shows it each new state and each changed job, commits the plans and reports their results. Times are
- * cluster time. Not thread-safe, except {@link #waits} and {@link #predict}.
+ * This is the built-in scheduler of a cluster. It completes gangs that restart in place, runs a {@link JobQueue} over its nodes, then
+ * preempts, then grows running gangs. The caller shows it each new state and each changed job, commits the plans and reports their
+ * results. Times are cluster time. Not thread-safe, except {@link #waits} and {@link #predict}.
  */
 public final class ClusterQueue {
     /**

@@ -71,7 +71,7 @@ public final class Explainer {
     /**
      * Explains a job as if it were submitted now.
      *
-     * @param snapshot from {@link ClusterQueue#snapshotWith}
+     * @param snapshot comes from {@link ClusterQueue#snapshotWith}
      * @throws ClusterRefusal if the cluster would not take the job
      */
     public static JobExplanation explainDraft(QueueSnapshot snapshot, Job draft) {

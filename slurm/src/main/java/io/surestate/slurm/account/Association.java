@@ -26,13 +26,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A line of sacctmgr or sshare: a tenant as Slurm's account, or a user within it.
+ * Describes a line of sacctmgr or sshare: a tenant as Slurm's account, or a user within it.
  *
- * @param user empty on the account's own line
+ * @param user is empty on the account's own line
  * @param home the account that the caller's jobs get by default
  * @param lineage the account, then those of its ancestors that the caller knows of
  * @param share the user's own with fair share among users, and otherwise the account's
- * @param qos of the cluster
+ * @param qos are the QOS of the cluster
  */
 public record Association(
         TenantStatus status, String user, String home, List<String> lineage, UserShare share, List<JobClass> qos) {
@@ -40,9 +40,9 @@ public record Association(
     private static final double MILLION = 1e6;
 
     /**
-     * Each tenant that the caller sees, followed by the caller's line in it, and those of other users that have a share.
+     * Returns each tenant that the caller sees, followed by the caller's line in it, and those of other users that have a share.
      *
-     * @param users names that select the users' lines; empty = the caller's
+     * @param users are names that select the users' lines; an empty list selects the caller's
      * @param allUsers selects all of them
      */
     public static List<Association> list(
@@ -97,7 +97,7 @@ public record Association(
         return rows;
     }
 
-    /** By user, and the account's under the empty name. */
+    /** Returns the shares by user, and the account's under the empty name. */
     private static Map<String, UserShare> shares(TenantStatus status) {
         Map<String, UserShare> byName = new HashMap<>(Map.of("", ofAccount(status)));
         status.getUsersList().forEach(one -> byName.put(one.getName(), one));
@@ -115,7 +115,7 @@ public record Association(
         return new ClassAccess(user, lineage);
     }
 
-    /** Slurm's names of those that the line may use. */
+    /** Returns Slurm's names of the QOS that the line may use. */
     private List<String> openQos() {
         return qos.stream().filter(access()::isOpen).map(QosColumns::name).toList();
     }
@@ -164,7 +164,7 @@ public record Association(
         return columns;
     }
 
-    /** Slurm's classic factor: 1 without use, and 0.5 at exactly the fair share. */
+    /** Returns Slurm's classic factor: 1 without use, and 0.5 at exactly the fair share. */
     private double fairShareFactor() {
         if (share.getFairSharePpm() == 0) {
             return share.getSharePpm() == 0 ? 1 : 0;

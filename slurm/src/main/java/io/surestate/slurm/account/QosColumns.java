@@ -12,9 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The lines and fields of {@code sacctmgr show qos}. */
+/** Defines the lines and fields of {@code sacctmgr show qos}. */
 public final class QosColumns {
-    /** The QOS of a job that has none. */
+    /** A job that has no QOS is shown with this one. */
     public static final String NORMAL = "normal";
 
     private static final String FORMAT =
@@ -24,15 +24,15 @@ public final class QosColumns {
     private static final int TRES_WIDTH = 13;
 
     /**
-     * A line.
+     * Describes the line of one QOS.
      *
-     * @param account the caller's, which has the fields of associations
+     * @param account is the caller's account, which has the fields of associations
      */
     public record Row(JobClass qos, Collection<JobClass> classes, Association account) {}
 
     private QosColumns() {}
 
-    /** A line for each QOS. That of a cluster without any has the limits of the account. */
+    /** Returns a line for each QOS. That of a cluster without any has the limits of the account. */
     public static Stream<Row> rows(Collection<JobClass> classes, Association account) {
         return account.qos().stream()
                 .map(qos -> new Row(qos.getQos() ? qos : withLimitsOf(account, qos), classes, account));
@@ -50,7 +50,7 @@ public final class QosColumns {
         return classes.stream().anyMatch(JobClass::getQos) ? FORMAT : "Name,MaxWall";
     }
 
-    /** In a cluster without any, the one that all jobs are shown with. */
+    /** Returns the classes that are QOS or, in a cluster without any, the one that all jobs are shown with. */
     public static List<JobClass> among(Collection<JobClass> classes) {
         List<JobClass> all = classes.stream().filter(JobClass::getQos).toList();
         return all.isEmpty()

@@ -46,7 +46,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private final JobLookup jobs;
 
     private final String localUser;
-    /** In a node's hook, the accounts of that node. */
+    /** In a node's hook, this holds the accounts of that node. */
     private final Optional<NodeAccounts> accounts;
 
     private final Map<String, NodeSpec> hardware = new HashMap<>();
@@ -92,12 +92,12 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                 .orElse(job.hasElement() ? job.getElement().getArrayName() : job.getName());
     }
 
-    /** The job's user as Slurm's commands show it: in a hook its account on that node, and otherwise its owner. */
+    /** Returns the job's user as Slurm's commands show it: in a hook its account on that node, and otherwise its owner. */
     public String userOf(Job job) {
         return accounts.flatMap(node -> node.of(job).stream().findFirst()).orElseGet(() -> ownerOf(job));
     }
 
-    /** The principal or, without authentication, the account that called sbatch. */
+    /** Returns the principal or, without authentication, the account that called sbatch. */
     private static String ownerOf(Job job) {
         return isAnonymous(job)
                 ? SbatchJob.annotation(job, SbatchJob.USER).orElse(Roles.ANONYMOUS)
@@ -165,7 +165,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return SlurmMode.of(meta());
     }
 
-    /** Whether the cluster or a node has this consumable resource. */
+    /** Returns whether the cluster or a node has this consumable resource. */
     public boolean hasConsumable(String name) {
         return Stream.concat(
                         meta().getCountablesList().stream(),
@@ -215,7 +215,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                 .toList();
     }
 
-    /** Whether all nodes can start a step in a container. */
+    /** Returns whether all nodes can start a step in a container. */
     public boolean runsContainerSteps() {
         return nodeList().stream().allMatch(entry -> AgentFeatures.runsContainerSteps(entry.node()));
     }

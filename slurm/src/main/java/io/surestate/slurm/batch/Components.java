@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 /** Reads command lines whose components are separated by a colon, and maps a heterogeneous job's components to groups. */
 public final class Components {
     public static final String SEPARATOR = ":";
-    /** The variables that repeat what one component requested. */
+    /** This matches the variables that repeat what one component requested. */
     public static final Pattern REQUEST_VARIABLE = Pattern.compile(
             "SLURM_(NTASKS\\w*|NPROCS|TASKS_PER_NODE|CPUS_PER_\\w+|GPUS|GPUS_PER_\\w+|GPU_BIND|MEM_PER_\\w+|JOB_PARTITION)");
-    /** Options of which a job or step has one value, that of its first component. */
+    /** A job or step has one value of each of these options, that of its first component. */
     private static final List<String> COMMON = List.of(
             "time",
             "begin",
@@ -56,13 +56,13 @@ public final class Components {
             "immediate");
     /** A job has one file of each, but each component of a step may have its own. */
     private static final List<String> FILES = List.of("output", "error");
-    /** Options that a component takes from the first unless it has its own. */
+    /** A component takes these options from the first unless it has its own. */
     private static final List<String> INHERITED =
             List.of("job-name", "output", "error", "partition", "qos", "export", "chdir", "propagate");
 
     private Components() {}
 
-    /** For sbatch and salloc: {@code OPTIONS [: OPTIONS]... OPERANDS}. The first component gets the operands. */
+    /** Parses the command line of sbatch or salloc, {@code OPTIONS [: OPTIONS]... OPERANDS}. The first component gets the operands. */
     public static SlurmOptions parseJob(OptionSyntax syntax, List<String> words) {
         SlurmOptions first = syntax.parseUntilOperand(words);
         while (first.operands().indexOf(SEPARATOR) == 0) {
@@ -77,10 +77,10 @@ public final class Components {
     }
 
     /**
-     * For srun: {@code OPTIONS [COMMAND] [: OPTIONS [COMMAND]]...}. A component without a command runs the next one's.
-     * A colon is an argument after {@code --}, and after a command unless {@link StepSeparator} says otherwise.
+     * Parses the command line of srun, {@code OPTIONS [COMMAND] [: OPTIONS [COMMAND]]...}. A component without a command runs the next
+     * one's. A colon is an argument after {@code --}, and after a command unless {@link StepSeparator} says otherwise.
      *
-     * @param heterogeneousJob whether srun is called in one
+     * @param heterogeneousJob whether srun is called in a heterogeneous job
      */
     public static SlurmOptions parseStep(List<String> words, boolean heterogeneousJob) {
         List<SlurmOptions> all = new ArrayList<>();
@@ -121,7 +121,7 @@ public final class Components {
         share(first, Stream.concat(COMMON.stream(), FILES.stream()).toList(), submitter);
     }
 
-    /** The same for a step. */
+    /** Gives the later components of a step what they share with the first. */
     static void shareInStep(SlurmOptions first, Submitter submitter) {
         share(first, COMMON, submitter);
     }
@@ -144,7 +144,10 @@ public final class Components {
         }
     }
 
-    /** The components of a heterogeneous job, each with one group and with its own name and number of tasks. Other jobs are one. */
+    /**
+     * Returns the components of a heterogeneous job, each with one group and with its own name and number of tasks. Other jobs are
+     * one.
+     */
     public static List<JobSpec> split(JobSpec job) {
         return job.getGroupsCount() > 1
                         && variable(job.getGroups(0), "SLURM_HET_SIZE").isPresent()

@@ -22,14 +22,14 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
 
     private static final String IMAGE = ContainerOptions.IMAGE;
 
-    /** Arguments: the script's text, the interpreter's words as one, and the script's arguments. */
+    /** This shell command takes the script's text, the interpreter's words as one argument, and the script's arguments. */
     private static final String RUN = "f=${SURESTATE_HOSTFILE%/*/*}/.surestate-script && printf %s \"$0\" >\"$f\""
             + " && i=$1 && shift && exec $i \"$f\" \"$@\"";
 
-    /** They describe the submitter's machine. */
+    /** These variables describe the submitter's machine. */
     private static final Set<String> NOT_EXPORTED = Set.of("HOME", "PATH", "TMPDIR", "SLURM_TASKS_PER_NODE");
 
-    /** The command that runs a batch script in a container, which lacks the script's file. */
+    /** Returns the command that runs a batch script in a container, which lacks the script's file. */
     static List<String> scriptCommand(SlurmOptions options, int nodes, Script script, List<String> arguments) {
         if (nodes > 1) {
             options.refuse(

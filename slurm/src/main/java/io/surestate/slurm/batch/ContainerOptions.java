@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The options of Slurm's pyxis, as the container of a step takes them. Methods throw a usage error for a bad value. */
+/** Holds the options of Slurm's pyxis, as the container of a step takes them. Methods throw a usage error for a bad value. */
 public record ContainerOptions(SlurmOptions options, Submitter submitter) {
-    /** An option that only srun sets, for the step of a job that it has submitted itself. */
+    /** Only srun sets this option, for the step of a job that it has submitted itself. */
     public static final String OWN_JOB = "surestate-own-job";
 
-    /** Another such option: the ranks are prefixed, stopped and confined as the tasks of a job with an image are. */
+    /** Only srun sets this option too. With it, the ranks are prefixed, stopped and confined as the tasks of a job with an image are. */
     public static final String AS_TASKS = "surestate-as-tasks";
 
     static final String IMAGE = "container-image";
@@ -40,7 +40,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
     private static final String ENTRYPOINT = "container-entrypoint";
     private static final String ENTRYPOINT_LOG = "container-entrypoint-log";
 
-    /** The options that a variable turns on, each with its opposite. */
+    /** These are the options that a variable turns on, each with its opposite. */
     private static final List<List<String>> SWITCHES = List.of(
             List.of(HOME, "no-" + HOME),
             List.of(REMAP_ROOT, "no-" + REMAP_ROOT),
@@ -91,7 +91,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         return options.names().stream().filter(SYNTAX::declares).toList();
     }
 
-    /** An absolute path, or a reference to a registry. */
+    /** Returns the image as an absolute path, or as a reference to a registry. */
     private Optional<String> image() {
         return options.get(
                 IMAGE,
@@ -100,7 +100,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
                         : ContainerValues.image(option, text, submitter));
     }
 
-    /** The image if it is certain that the agent must provide it, and else empty. */
+    /** Returns the image if it is certain that the agent must provide it, and else an empty string. */
     public String imageToPull() {
         return image().filter(image -> !image.startsWith("/") && !options.has(NAME))
                 .orElse("");
@@ -122,7 +122,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
                 .filter(home -> options.has(HOME));
     }
 
-    /** Where the account's home appears. In strict Slurm mode, that of a remapped root is {@code /root}, as under enroot. */
+    /** Returns where the account's home appears. In strict Slurm mode, that of a remapped root is {@code /root}, as under enroot. */
     private Optional<String> homeInContainer() {
         return home().map(home -> options.has(REMAP_ROOT) && mode().mountsHomeOnRoot() ? "/root" : home);
     }
@@ -144,7 +144,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         });
     }
 
-    /** Whether a task with an image could do the same, which needs neither srun nor user namespaces on its node. */
+    /** Returns whether a task with an image could do the same, which needs neither srun nor user namespaces on its node. */
     public boolean fitTask() {
         return Stream.of(NAME, SAVE, "container-env", "container-readonly", REMAP_ROOT)
                         .noneMatch(options::has)
@@ -152,12 +152,12 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
                 && mounts().stream().allMatch(StepMount::isPlain);
     }
 
-    /** Whether the options are those of one component, and {@link #fitTask fit a task}. */
+    /** Returns whether the options are those of one component, and {@link #fitTask fit a task}. */
     public boolean describeTasks() {
         return areGiven(options) && options.components().size() == 1 && fitTask();
     }
 
-    /** The fields for the agent's {@code surestate-container}. */
+    /** Returns the fields for the agent's {@code surestate-container}. */
     public List<String> request() {
         List<String> fields = new ArrayList<>();
         image().ifPresent(image -> fields.add("image " + image));
@@ -188,7 +188,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         return fields;
     }
 
-    /** The fields for {@code surestate-step}, which may differ among the steps in one container. */
+    /** Returns the fields for {@code surestate-step}, which may differ among the steps in one container. */
     public List<String> stepFields() {
         List<String> fields = new ArrayList<>(List.of("container 1"));
         options.get("container-workdir").ifPresent(directory -> fields.add("container-workdir " + directory));

@@ -14,13 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How {@code --distribution} gives a step's ranks to its nodes. Pure.
+ * Describes how {@code --distribution} gives a step's ranks to its nodes. Pure.
  *
- * @param text as {@code SLURM_DISTRIBUTION} has it; empty = not given
- * @param planeSize the consecutive ranks that a node gets in its turn; 0 = all of its ranks
+ * @param text is as {@code SLURM_DISTRIBUTION} has it, or empty if it was not given
+ * @param planeSize is how many consecutive ranks a node gets in its turn, or 0 for all of its ranks
  */
 public record Distribution(String text, int planeSize) {
-    /** The list of a job with an arbitrary distribution, for its steps. */
+    /** This variable has the node list of a job with an arbitrary distribution, for its steps. */
     static final String HOSTS_VARIABLE = "SLURM_ARBITRARY_NODELIST";
 
     private static final String OPTION = "distribution";
@@ -78,12 +78,12 @@ public record Distribution(String text, int planeSize) {
         }
     }
 
-    /** Whether {@code --nodelist} names the node of each rank. */
+    /** Returns whether {@code --nodelist} names the node of each rank. */
     public boolean isArbitrary() {
         return text.startsWith(ARBITRARY);
     }
 
-    /** Whether the first nodes are filled, instead of all getting the same number. */
+    /** Returns whether the first nodes are filled, instead of all getting the same number. */
     public boolean packs() {
         return text.matches("(block[a-z:]*,)?pack");
     }
@@ -99,7 +99,7 @@ public record Distribution(String text, int planeSize) {
         return text.isEmpty() ? Map.of() : Map.of("SLURM_DISTRIBUTION", text);
     }
 
-    /** The ranks of each node, given how many each has. */
+    /** Returns the ranks of each node, given how many each has. */
     public List<List<Integer>> ranks(List<Integer> counts) {
         List<List<Integer>> ranks = new ArrayList<>();
         counts.forEach(count -> ranks.add(new ArrayList<>()));

@@ -21,14 +21,14 @@ import java.util.regex.Pattern;
 
 /** Chooses the submitter's variables that are stored in a job, where everyone who can read the job sees them. */
 public final class ExportedEnvironment {
-    /** What describes the submitter's session, account or connection to the cluster. */
+    /** This matches what describes the submitter's session, account or connection to the cluster. */
     private static final Pattern LOCAL = Pattern.compile(
             "(SURESTATE|SSCTL|SLURMD|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
-    /** What describes a job or step, and so must not reach another job. */
+    /** This matches what describes a job or step, and so must not reach another job. */
     private static final Pattern OF_SLURM_JOB = Pattern.compile(
             "SLURM_((JOB|STEP|ARRAY|SUBMIT|TOPOLOGY|SRUN|SURESTATE|HET|LAUNCH)_.*|.*_HET_GROUP_.*|JOBID|STEPID|PROCID|LOCALID|NODEID|GTIDS|NODELIST|NNODES|NPROCS|NTASKS.*|TASKS_PER_NODE|TASK_PID|[CG]PUS.*|GPU_BIND|MEM_PER_.*|RESTART_COUNT|CLUSTER_NAME|UMASK|CONF|JWT)");
 
-    /** What the agent gave to the job from which this one is submitted. */
+    /** This matches what the agent gave to the job from which this one is submitted. */
     private static final Pattern OF_PARENT_JOB = Pattern.compile(
             "SLURM_(OPEN_MODE|OVERCOMMIT|DISTRIBUTION|DIST_PLANESIZE|ARBITRARY_NODELIST|EXPORT_ENV)|(OMPI|PRTE)_MCA_(plm.*|ras|schizo|.*_hostfile)|(HYDRA|CUDA_MPS|PET)_.*|PMI_(FD|RANK|SIZE|JOBID)|PMIX_(NAMESPACE|RANK)|MASTER_(ADDR|PORT)|(LOCAL_|NODE_|GROUP_)?(RANK|WORLD_SIZE)|JAX_(COORDINATOR_ADDRESS|LOCAL_DEVICE_IDS)|JOB_COMPLETION_INDEX");
 
@@ -43,7 +43,11 @@ public final class ExportedEnvironment {
 
     private ExportedEnvironment() {}
 
-    /** @param export the items of {@code --export}; none = ALL */
+    /**
+     * Returns the variables to store in the job.
+     *
+     * @param export has the items of {@code --export}; an empty list means ALL
+     */
     static Map<String, String> of(List<String> export, Submitter submitter) {
         Map<String, String> chosen = new TreeMap<>();
         Set<String> withheld = new TreeSet<>();
@@ -91,7 +95,7 @@ public final class ExportedEnvironment {
                 : StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(UTF_8));
     }
 
-    /** The items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
+    /** Returns the items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
     public static List<String> items(SlurmOptions options) {
         return EXPORT_ITEM
                 .matcher(options.get("export").orElse(""))
@@ -116,7 +120,7 @@ public final class ExportedEnvironment {
         return export.isEmpty() || export.stream().anyMatch("ALL"::equalsIgnoreCase);
     }
 
-    /** The {@code NAME} and {@code NAME=VALUE} items of {@code --export}. */
+    /** Returns the {@code NAME} and {@code NAME=VALUE} items of {@code --export}. */
     public static Map<String, String> named(List<String> export, Map<String, String> environment) {
         Map<String, String> named = new TreeMap<>();
         for (String item : export) {

@@ -10,7 +10,7 @@ public final class FileNames {
 
     private FileNames() {}
 
-    /** Whether the name depends on the task or its node. */
+    /** Returns whether the name depends on the task or its node. */
     public static boolean isPerTask(String pattern) {
         return FIELD.matcher(pattern).results().anyMatch(field -> "tnN".contains(field.group(2)));
     }

@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The variables that set options of sbatch, salloc and srun. The command line wins over them. */
+/** Reads the variables that set options of sbatch, salloc and srun. The command line wins over them. */
 public final class InputVariables {
-    /** Of all three commands, after their prefix. An entry is an option, and then the variable's name if that differs. */
+    /** All three commands read these, after their prefix. An entry is an option, and then the variable's name if that differs. */
     private static final String OF_JOBS = """
     account partition qos job-name constraint gres gpus gpus-per-node gpus-per-task cpus-per-gpu mem=MEM_PER_NODE
     mem-per-cpu mem-per-gpu signal exclusive gpu-bind acctg-freq bb=BURST_BUFFER clusters core-spec delay-boot gpu-freq
@@ -19,7 +19,7 @@ public final class InputVariables {
     use-min-nodes wckey
     """;
 
-    /** Of all three too, but srun also reads these within a job. */
+    /** All three commands read these too, but srun also reads them within a job. */
     private static final String OF_JOBS_AND_STEPS = "time=TIMELIMIT verbose=DEBUG distribution overcommit mem-bind ";
 
     private static final String OF_SBATCH_AND_SALLOC = """
@@ -55,7 +55,7 @@ public final class InputVariables {
         return names;
     }
 
-    /** The names of those that srun reads wherever it runs. */
+    /** Returns the names of the variables that srun reads wherever it runs. */
     public static List<String> ofSteps() {
         return Stream.concat(OF_SRUN_ONLY.keySet().stream(), OF_STEPS.keySet().stream())
                 .toList();
@@ -73,7 +73,7 @@ public final class InputVariables {
         return options;
     }
 
-    /** Adds those of a step, and with {@code newJob} those of the job that srun submits for it. */
+    /** Adds the options that variables set for a step, and with {@code newJob} those for the job that srun submits for it. */
     static void addToSrun(SlurmOptions options, Map<String, String> environment, boolean newJob) {
         List<Map<String, String>> byPrecedence = newJob
                 ? List.of(
@@ -106,7 +106,7 @@ public final class InputVariables {
         return values;
     }
 
-    /** The exit code that a variable asks for. */
+    /** Returns the exit code that a variable asks for. */
     public static Optional<Integer> exitCode(Map<String, String> environment, String variable) {
         return Optional.ofNullable(environment.get(variable))
                 .filter(text -> text.matches("[1-9][0-9]?|1[0-9]{2}|2[0-4][0-9]|25[0-5]"))

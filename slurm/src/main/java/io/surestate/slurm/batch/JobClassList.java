@@ -13,7 +13,7 @@ import java.util.TreeMap;
 public final class JobClassList {
     private JobClassList() {}
 
-    /** By name; empty also if the servers are too old to have any. */
+    /** Returns the classes by name. There are none if the servers are too old to have any. */
     public static SortedMap<String, JobClass> of(Session session) {
         SortedMap<String, JobClass> classes = new TreeMap<>();
         try {

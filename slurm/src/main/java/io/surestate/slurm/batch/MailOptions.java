@@ -15,7 +15,7 @@ import java.util.Set;
 final class MailOptions {
     private MailOptions() {}
 
-    /** The value of {@link SlurmMail#ANNOTATION}; empty = no mail. */
+    /** Returns the value of {@link SlurmMail#ANNOTATION}, or empty if no mail is wanted. */
     static Optional<String> request(SlurmOptions options, Submitter submitter) {
         Set<NotifyOn> events = EnumSet.noneOf(NotifyOn.class);
         for (String type : options.list("mail-type")) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The file of {@code srun --multi-prog}, whose lines give ranks their commands. Immutable. */
+/** Holds the file of {@code srun --multi-prog}, whose lines give ranks their commands. Immutable. */
 public final class MultiProgram {
     private static final String OTHERS = "*";
 
@@ -26,10 +26,17 @@ public final class MultiProgram {
 
     private record Word(String text, boolean quoted) {}
 
-    /** @param offset the rank's place among those of its line */
+    /**
+     * Holds the command of one rank.
+     *
+     * @param offset the rank's place among those of its line
+     */
     private record Entry(List<Word> command, int offset) {}
 
-    /** Empty without the option. The first operand names the file, and the others are further arguments of each command. */
+    /**
+     * Reads the file, or returns empty without the option. The first operand names the file, and the others are further arguments of
+     * each command.
+     */
     public static Optional<MultiProgram> of(SlurmOptions options, Caller caller) {
         if (!options.has("multi-prog")) {
             return Optional.empty();
@@ -136,7 +143,7 @@ public final class MultiProgram {
                 });
     }
 
-    /** With {@code %t} as the rank, and {@code %o} as its place among the ranks of its line. */
+    /** Returns a rank's command, with the rank for {@code %t}, and its place among the ranks of its line for {@code %o}. */
     public List<String> command(int rank) {
         Entry entry = Optional.ofNullable(byRank.get(rank)).orElseGet(() -> new Entry(ofOthers.orElseThrow(), rank));
         Stream<String> words = entry.command().stream()

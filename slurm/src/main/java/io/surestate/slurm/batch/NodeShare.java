@@ -19,10 +19,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What an sbatch job holds on each of its nodes. All shares are equal, and sized for the node with the most tasks.
+ * Describes what an sbatch job holds on each of its nodes. All shares are equal, and sized for the node with the most tasks.
  *
- * @param tasks of the whole job
- * @param memoryBytes 0 = not requested
+ * @param tasks counts the tasks of the whole job
+ * @param memoryBytes is 0 if no memory was requested
  */
 record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gres) {
     private static final int COUNT_MAX = 1_000_000;
@@ -75,7 +75,7 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         return on(counts.size(), even, mode.overcommitsAlways() && options.has("overcommit"));
     }
 
-    /** The lower (1) or upper (2) bound of {@code --nodes}. */
+    /** Returns the lower (1) or upper (2) bound of {@code --nodes}. */
     private static Optional<Integer> nodes(SlurmOptions options, int bound) {
         return options.get("nodes", (option, text) -> {
             Matcher range = NODES.matcher(text);
@@ -94,7 +94,11 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         });
     }
 
-    /** @param overcommitted whether the tasks of a node share the CPUs of one */
+    /**
+     * Returns the share of each node if the job has this many.
+     *
+     * @param overcommitted whether the tasks of a node share the CPUs of one
+     */
     private static NodeShare on(int nodes, SlurmOptions options, boolean overcommitted) {
         List<Gres> total = gpus(options, "gpus");
         List<Gres> perTask = gpus(options, "gpus-per-task");
@@ -120,7 +124,7 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
                 Long.toString(Math.max(
                         Math.max(forTasks, forGpus), options.count("mincpus").orElse(1))),
                 1);
-        // In floating point, so that absurd sizes saturate and are refused by the server.
+        // The sum is in floating point, so that absurd sizes saturate and are refused by the server.
         double memory =
                 bytes(options, "mem") + bytes(options, "mem-per-cpu") * cpus + bytes(options, "mem-per-gpu") * gpus;
         return new NodeShare(nodes, tasks, cpus, (long) memory, List.copyOf(gres));

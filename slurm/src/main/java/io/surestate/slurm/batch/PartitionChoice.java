@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What {@code --partition} and {@code --qos} mean on a cluster. The servers decide whether the job may have its classes.
+ * Holds what {@code --partition} and {@code --qos} mean on a cluster. The servers decide whether the job may have its classes.
  *
- * @param jobClass the partitions to ask for, separated by commas; empty = the default
+ * @param jobClass has the partitions to ask for, separated by commas, or is empty for the default
  * @param pools the node pools that {@code --partition} names
  * @param partitions those that the job may get
  */
@@ -65,7 +65,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
         return new PartitionChoice(String.join(",", others), options.get("qos").orElse(""), pools, partitions);
     }
 
-    /** Whether the job may get this node. */
+    /** Returns whether the job may get this node. */
     boolean has(NodeSpec node) {
         return (pools.isEmpty() || pools.contains(node.getPool()))
                 && (partitions.isEmpty()
@@ -77,7 +77,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
         return !pools.isEmpty() || !partitions.isEmpty();
     }
 
-    /** Of several partitions, the smallest; 0 = none is stated. */
+    /** Returns the least number of nodes, which is the smallest minimum of several partitions, or 0 if none is stated. */
     int minNodes() {
         return partitions.stream()
                 .mapToInt(one -> one.getMinJob().getNodes())
@@ -85,7 +85,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                 .orElse(0);
     }
 
-    /** 0 = the partition states none. */
+    /** Returns the default memory per CPU in bytes, or 0 if the partition states none. */
     long memoryPerCpu() {
         return partitions.isEmpty() ? 0 : partitions.get(0).getDefaultMemoryPerCpuBytes();
     }

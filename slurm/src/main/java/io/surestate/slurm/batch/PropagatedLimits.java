@@ -31,7 +31,7 @@ public final class PropagatedLimits {
                         "ignored: " + Names.message(CallerLimits.UMASK_VARIABLE, mask, "an octal number up to 0777")));
     }
 
-    /** Returns those that {@code --propagate} selects, as the agent's scripts take them. */
+    /** Returns the limits that {@code --propagate} selects, as the agent's scripts take them. */
     public static String of(CallerLimits limits, SlurmOptions options) {
         Optional<List<String>> named = options.get("propagate", PropagatedLimits::names);
         return limits.soft().entrySet().stream()

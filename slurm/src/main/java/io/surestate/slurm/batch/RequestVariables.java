@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The variables by which a job learns what was requested for it. The agent adds those that describe its allocation. */
+/** Chooses the variables by which a job learns what was requested for it. The agent adds those that describe its allocation. */
 final class RequestVariables {
-    /** Options whose value is repeated as it was given. */
+    /** The values of these options are repeated as they were given. */
     private static final List<String> REPEATED = List.of(
             "ntasks-per-node",
             "ntasks-per-gpu",

@@ -49,17 +49,17 @@ public final class SbatchJob {
     public static final String COMMENT = SlurmAnnotations.COMMENT;
     public static final String COMMAND = "slurm/command";
     public static final String USER = JobClasses.USER_ANNOTATION;
-    /** An option that only srun sets: it sends the script's standard input. */
+    /** Only srun sets this option, when it sends the script's standard input. */
     public static final String STREAMED_INPUT = "streamed-input";
 
-    /** Another such option: the script is {@link #SRUN_SCRIPT}. */
+    /** Only srun sets this option too, when the script is {@link #SRUN_SCRIPT}. */
     public static final String SRUN_JOB = "srun-job";
 
-    /** The script of a job that is one step, with the arguments of srun. */
+    /** This is the script of a job that is one step, with the arguments of srun. */
     public static final String SRUN_SCRIPT = "#!/bin/sh\nexec srun \"$@\"\n";
 
     private static final long MEMORY_PER_CPU_DEFAULT = 1L << 30;
-    /** Leaves room for srun, which is a Java process. */
+    /** This leaves room for srun, which is a Java process. */
     private static final long MEMORY_MIN = 256L << 20;
 
     private final Script script;
@@ -68,12 +68,12 @@ public final class SbatchJob {
     private final ClusterFacts cluster;
     private @Nullable PartitionChoice choice;
 
-    /** What a translation needs to know of the cluster. */
+    /** Supplies what a translation needs to know of the cluster. */
     public interface ClusterFacts {
-        /** The capacity of each node, by name. */
+        /** Returns the capacity of each node, by name. */
         Map<String, NodeUsage> nodes();
 
-        /** By name. */
+        /** Returns the specification of each node, by name. */
         Map<String, NodeSpec> hardware();
 
         int featureLevel();
@@ -82,22 +82,22 @@ public final class SbatchJob {
             return SlurmMode.DEFAULT;
         }
 
-        /** The names of the node pools. */
+        /** Returns the names of the node pools. */
         default Set<String> pools() {
             return Set.of();
         }
 
-        /** The job classes by name. */
+        /** Returns the job classes by name. */
         default Map<String, JobClass> classes() {
             return Map.of();
         }
 
-        /** The submitter, as the servers know it. */
+        /** Returns the submitter, as the servers know it. */
         default Identity identity() {
             return Identity.getDefaultInstance();
         }
 
-        /** The uids of the submitter's live jobs with this Slurm name. */
+        /** Returns the uids of the submitter's live jobs with this Slurm name. */
         List<String> jobsNamed(String name);
     }
 
@@ -115,12 +115,12 @@ public final class SbatchJob {
                 .findFirst();
     }
 
-    /** Slurm's name for the job: any text, and not unique. */
+    /** Returns Slurm's name for the job, which may be any text and need not be unique. */
     public String name() {
         return options.get("job-name").orElse(script.fileName());
     }
 
-    /** The tenant that {@code --account} chooses; empty = the default. Only a Unix login has a choice. */
+    /** Returns the tenant that {@code --account} chooses, or an empty string for the default. Only a Unix login has a choice. */
     public String tenant() {
         Optional<String> account = options.get("account").map(Names::ofAccount);
         if (account.isEmpty()) {
@@ -139,8 +139,8 @@ public final class SbatchJob {
     /**
      * Builds the specification.
      *
-     * @param arguments of the script
-     * @param variables to set besides the exported ones
+     * @param arguments are those of the script
+     * @param variables are set besides the exported ones
      */
     public JobSpec spec(List<String> arguments, Map<String, String> variables) {
         if (options.components().size() > 1) {
@@ -170,7 +170,7 @@ public final class SbatchJob {
         return spec.build();
     }
 
-    /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
+    /** Returns the job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
         int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes(), cluster.mode())
@@ -233,7 +233,7 @@ public final class SbatchJob {
         return choice;
     }
 
-    /** The nodes that the job may get. */
+    /** Returns the nodes that the job may get. */
     private Map<String, NodeUsage> nodes() {
         Map<String, NodeUsage> nodes = new TreeMap<>(cluster.nodes());
         if (choice().limitsNodes()) {
@@ -246,7 +246,7 @@ public final class SbatchJob {
         return nodes;
     }
 
-    /** Those of these nodes that are large enough. */
+    /** Returns the specifications of those of these nodes that are large enough. */
     private Map<String, NodeSpec> hardwareFor(NodeShare share, Map<String, NodeUsage> nodes) {
         Map<String, NodeSpec> hardware = new TreeMap<>(cluster.hardware());
         hardware.keySet().removeIf(name -> !nodes.containsKey(name) || !share.fits(nodes.get(name)));
@@ -347,12 +347,15 @@ public final class SbatchJob {
         return group;
     }
 
-    /** For a job that must not run twice, as one with a learned size may. */
+    /** Turns off learned sizes for a job that must not run twice, as one with a learned size may. */
     public static void keepRequest(TaskGroup.Builder group) {
         group.getResourcesBuilder().clearAuto().addAuto(AutoSize.AUTO_SIZE_NONE);
     }
 
-    /** That of the partition, or else no more per CPU than the nodes have, so that the default never keeps a job from a node. */
+    /**
+     * Returns the partition's default memory, or else no more per CPU than the nodes have, so that the default never keeps a job from
+     * a node.
+     */
     private long defaultMemory(NodeShare share, Collection<NodeUsage> nodes) {
         if (choice().memoryPerCpu() > 0) {
             return LongMath.saturatedMultiply(share.cpus(), choice().memoryPerCpu());

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The options of sbatch and srun, and their precedence. */
+/** Defines the options of sbatch and srun, and their precedence. */
 public final class SbatchOptions {
     private static final String SHARED = """
     nodes|N= ntasks|n= ntasks-per-node|tasks-per-node= ntasks-per-gpu= cpus-per-task|c= cpus-per-gpu= mincpus=
@@ -135,7 +135,7 @@ public final class SbatchOptions {
     /** Adds what variables say to the command line of srun, and checks the result. */
     public static void completeForSrun(SlurmOptions options, Submitter submitter) {
         Map<String, String> environment = submitter.environment();
-        // The srun that has submitted this job has read them.
+        // The srun that has submitted this job has read the variables.
         if (!environment.containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
             boolean newJob = !environment.containsKey("SURESTATE_JOB_UID")
                     && !environment.containsKey("SURESTATE_HOSTFILE")
@@ -184,7 +184,7 @@ public final class SbatchOptions {
         }
     }
 
-    /** Whether the value of {@code --open-mode} means append. As in Slurm, it may be shortened. */
+    /** Returns whether the value of {@code --open-mode} means append. As in Slurm, it may be shortened. */
     public static boolean appends(String option, String mode) {
         if (mode.isEmpty() || !("append".startsWith(mode) || "truncate".startsWith(mode))) {
             throw Values.bad(option, mode, "append or truncate");

@@ -20,22 +20,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Translates {@code --segment}, which keeps each group of so many nodes in one block, to topology slices. Without it, a job that
- * fits one block waits for one, as under Slurm's topology/block.
+ * Translates {@code --segment}, which keeps each group of so many nodes in one block, to topology slices. Without it, a job that fits
+ * one block waits for one, as under Slurm's topology/block.
  *
- * @param nodes those that the job may get, by name
+ * @param nodes are those that the job may get, by name
  */
 record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLevel, Submitter submitter) {
     static final String OPTION = "segment";
     private static final String VARIABLE = "SLURM_JOB_SEGMENT_SIZE";
 
-    /** The level of an imported {@code topology.conf}. */
+    /** This is the level of an imported {@code topology.conf}. */
     private static final String BLOCK = "block";
 
-    /** What stands for Slurm's block, by preference. */
+    /** These levels stand for Slurm's block, in order of preference. */
     private static final List<String> LEVELS = List.of(Supernodes.NVLINK, Supernodes.SUPERNODE, BLOCK);
 
-    /** Empty = not requested. Slurm takes 0 for that, and sites export an empty variable. */
+    /** Returns the segment's size, or empty if none is requested. Slurm takes 0 for that, and sites export an empty variable. */
     private static Optional<Integer> size(SlurmOptions options) {
         return options.get(OPTION, (option, text) -> text.isEmpty() ? 0 : Values.count(option, text, 0))
                 .filter(size -> size > 0);
@@ -100,7 +100,10 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
                 .toList();
     }
 
-    /** The first level that can hold the job; else the first that a suitable node has, for which the server says what is missing. */
+    /**
+     * Returns the first level that can hold the job, or else the first that a suitable node has, for which the server says what is
+     * missing.
+     */
     private Optional<String> level(TaskGroup.Builder group, int size) {
         List<NodeSpec> suitable = suitable(group);
         return LEVELS.stream()

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The variables on which an MPI library without its launcher fails, instead of running each task as rank 0 of 1. */
+/** Supplies the variables on which an MPI library without its launcher fails, instead of running each task as rank 0 of 1. */
 public final class SingletonGuard {
-    /** A value of {@code PMI_FD} that is no open file. */
+    /** This is a value of {@code PMI_FD} that is no open file. */
     public static final String NO_PMI_SOCKET = "999999";
 
     private SingletonGuard() {}
@@ -14,13 +14,13 @@ public final class SingletonGuard {
     /** An mpirun within the task still works. */
     public static SortedMap<String, String> variables(int step) {
         return new TreeMap<>(Map.of(
-                // For MPICH, unless a PMI server replaces it.
+                // This is for MPICH, unless a PMI server replaces it.
                 "PMI_FD",
                 NO_PMI_SOCKET,
-                // For Open MPI 4.
+                // This is for Open MPI 4.
                 "SLURM_STEP_ID",
                 Integer.toString(step),
-                // For Open MPI 5, whose PMIx client refuses a namespace without a rank.
+                // This is for Open MPI 5, whose PMIx client refuses a namespace without a rank.
                 "PMIX_NAMESPACE",
                 "none",
                 // MPICH would refuse to choose between PMI and PMIx.

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 
 /** Converts priorities. In strict Slurm mode they are positive, and 0 means held; otherwise they are Surestate's own. */
 public final class SlurmPriority {
-    /** What strict mode shows for a job of priority 0, so that the lowest priority is 1. */
+    /** Strict mode shows this for a job of priority 0, so that the lowest priority is 1. */
     private static final int NEUTRAL = JobLimits.PRIORITY_ABSOLUTE_MAX + 1;
 
     private SlurmPriority() {}
@@ -20,7 +20,7 @@ public final class SlurmPriority {
         return spec.getHeld() ? 0 : NEUTRAL + spec.getPriority();
     }
 
-    /** The job's priority for the value of an option, within the allowed range; empty if that asks for a hold. */
+    /** Returns the job's priority for the value of an option, within the allowed range, or empty if the value asks for a hold. */
     public static OptionalInt parse(String option, String text, SlurmMode mode) {
         if (text.equalsIgnoreCase("top")) {
             return OptionalInt.of(JobLimits.PRIORITY_ABSOLUTE_MAX);

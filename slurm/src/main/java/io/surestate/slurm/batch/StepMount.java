@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * One item of pyxis' {@code --container-mounts}, for the container of a step.
+ * Describes one item of pyxis' {@code --container-mounts}, for the container of a step.
  *
  * @param source an absolute path, {@code tmpfs}, or {@code umount} to remove an earlier mount
- * @param flags as in fstab
+ * @param flags are as in fstab
  */
 record StepMount(String source, String target, List<String> flags) {
     private static final String TMPFS = "tmpfs";
     private static final List<String> SPECIAL = List.of(TMPFS, "umount");
 
-    /** Those of enroot that have an effect here, or that describe what happens anyway. */
+    /** This matches the flags of enroot that have an effect here, or that describe what happens anyway. */
     private static final Pattern FLAG = Pattern.compile(
             "r[ow]|no(suid|dev|exec|fail)|r?(bind|private|slave)|silent|x-create=(auto|dir|file)|size=[0-9]{1,18}[kKmMgG%]?|mode=[0-7]{3,4}");
 
-    /** {@code SOURCE[:TARGET][:FLAG[+FLAG]...]}. */
+    /** Parses a mount in the form {@code SOURCE[:TARGET][:FLAG[+FLAG]...]}. */
     static StepMount parse(String option, String text, Submitter submitter) {
         List<String> parts = new ArrayList<>(List.of(text.split(":", -1)));
         boolean flagged =
@@ -49,12 +49,12 @@ record StepMount(String source, String target, List<String> flags) {
                 each);
     }
 
-    /** Whether the mount of a task's container could do the same. */
+    /** Returns whether the mount of a task's container could do the same. */
     boolean isPlain() {
         return !SPECIAL.contains(source) && String.join("+", flags).matches("|r[ow]");
     }
 
-    /** As {@link #parse} reads it, in any directory. */
+    /** Returns the mount as {@link #parse} reads it, in any directory. */
     String text() {
         return source + ":" + target + ":" + String.join("+", flags);
     }

@@ -14,13 +14,13 @@ final class StepSeparator {
     private static final List<String> DISTINCTIVE =
             List.of("het-group", "ntasks-per-node", "gres", "gpus-per-node", "gpus-per-task", "mem", "mem-per-cpu");
     private static final Pattern OPTION_WITHOUT_VALUE = Pattern.compile("-[A-Za-z-]+");
-    /** They have the same syntax for components of their own. */
+    /** These launchers have the same syntax for components of their own. */
     private static final Pattern LAUNCHER = Pattern.compile("(.*/)?(mpirun|mpiexec)(\\.\\w+)?");
 
     private StepSeparator() {}
 
     /**
-     * Whether the colon at this index of a command, which is not the first, ends the command.
+     * Returns whether the colon at this index of a command, which is not the first, ends the command.
      *
      * @param sizedByJob whether the job gives a component its resources, so that it needs no options
      */

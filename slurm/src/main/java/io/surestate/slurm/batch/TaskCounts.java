@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Numbers per node, and Slurm's notation for them: {@code 8(x3),4}. */
+/** Computes numbers per node, and handles Slurm's notation for them: {@code 8(x3),4}. */
 public final class TaskCounts {
     private static final Pattern RUN = Pattern.compile("([0-9]{1,9})(?:\\(x([0-9]{1,6})\\))?");
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The agent's variables that a job of sbatch does not get, because launchers do not expect them under Slurm. Pure. */
+/** Names the agent's variables that a job of sbatch does not get, because launchers do not expect them under Slurm. Pure. */
 final class UnsetVariables {
     /** The agent sets these for tasks, which here are nodes; sbatch sets them only on request, or never. */
     private static final List<String> PER_TASK_VARIABLES = List.of(

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The options of sbatch and srun that have no counterpart. Those that only tune or account for a job are ignored with a
+ * Checks the options of sbatch and srun that have no counterpart. Those that only tune or account for a job are ignored with a
  * warning. Those without which it would compute something else are refused.
  */
 final class UnsupportedOptions {
@@ -32,7 +32,7 @@ final class UnsupportedOptions {
     static final String REFUSED_BY_SBATCH = REFUSED + "export-file= ";
     static final String REFUSED_BY_SRUN = REFUSED + "prolog= epilog= bcast? ";
 
-    /** By a part of the refused option's name. */
+    /** This maps a part of a refused option's name to the advice for it. */
     private static final Map<String, String> ADVICE = Map.of(
             "container", "use --container-image, --container-mounts and --container-workdir",
             "gpus-per-socket", "use --gpus-per-node",

@@ -16,7 +16,7 @@ import java.util.Optional;
 final class WaitOptions {
     private WaitOptions() {}
 
-    /** Call it once the spec has its other times and its dependencies. */
+    /** Applies the options. The spec must already have its other times and its dependencies. */
     static void applyTo(
             JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         options.get("time-min", Times::limitMillis).ifPresent(spec::setMinTimeLimitMillis);

@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Slurm's {@code --signal}, which warns of the time limit.
+ * Describes Slurm's {@code --signal}, which warns of the time limit.
  *
- * @param name without SIG
+ * @param name is the signal's name without SIG
  * @param toScript whether the script gets it, instead of the tasks of srun
  */
 record WarningSignal(String name, boolean toScript, Duration before) {
@@ -30,7 +30,7 @@ record WarningSignal(String name, boolean toScript, Duration before) {
                         : Duration.ofSeconds(Math.max(1, Long.parseLong(form.group(3)))));
     }
 
-    /** What the agent sends to surestate-batch, which delivers the real signal. SIGTERM would look like a stop. */
+    /** Returns what the agent sends to surestate-batch, which delivers the real signal. SIGTERM would look like a stop. */
     TimeLimitSignal carrier() {
         return TimeLimitSignal.newBuilder()
                 .setSignal(name.equals("USR2") ? "SIGUSR2" : "SIGUSR1")

@@ -1,4 +1,4 @@
-/** Reads batch scripts and Slurm's options, and translates them to jobs. */
+/** Translates the scripts, options and variables of sbatch, salloc and srun to jobs, and asks the cluster what that requires. */
 @NullMarked
 package io.surestate.slurm.batch;
 

@@ -23,7 +23,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Lists tenants as accounts, and job classes as QOS. Changes nothing. */
+/** Lists tenants as accounts, and job classes as QOS. It changes nothing. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
@@ -42,7 +42,7 @@ final class Sacctmgr extends SlurmCommand {
         QOS("qos", ""),
         CLUSTER("cluster", "Cluster");
 
-        /** The condition that a bare name sets. */
+        /** A bare name sets this condition. */
         final String key;
 
         final String format;
@@ -94,7 +94,11 @@ final class Sacctmgr extends SlurmCommand {
         return ExitCode.DONE;
     }
 
-    /** @param rowsOf the lines for each selected association, given the cluster's job classes */
+    /**
+     * Prints the table of an entity.
+     *
+     * @param rowsOf gives the lines for each selected association, given the cluster's job classes
+     */
     private <T> void show(
             Entity entity,
             SlurmOptions options,

@@ -170,7 +170,7 @@ final class Scancel extends SlurmCommand {
         }
     }
 
-    /** Empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */
+    /** Returns the signal to send, or empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */
     private static OptionalInt signal(SlurmOptions options, ClusterQueries cluster) {
         return options.get("signal")
                 .filter(name -> !name.matches("(?i)(SIG)?KILL|9"))
@@ -221,7 +221,7 @@ final class Scancel extends SlurmCommand {
         return session.call(JobsGrpc.getSignalJobMethod(), request.build());
     }
 
-    /** Newest first, so that no job starts because its dependency was cancelled. */
+    /** Returns the selected jobs, the newest first, so that no job starts because its dependency was cancelled. */
     private static List<Job> targets(List<Job> jobs, SlurmOptions options, ClusterQueries cluster) {
         JobSelection selection = new JobSelection(cluster, options);
         Predicate<JobRecord> filter = selection.filter();

@@ -263,7 +263,7 @@ final class Scontrol extends SlurmCommand {
                 .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }
 
-    /** With {@code -v}: when the cluster's state last changed. */
+    /** With {@code -v}, this prints when the cluster's state last changed. */
     private void printHeading(Session session, int records, SlurmOptions options) {
         if (options.has("verbose") && !options.has("quiet")) {
             ClusterMeta meta = session.status().getMeta();

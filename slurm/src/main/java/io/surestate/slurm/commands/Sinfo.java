@@ -44,7 +44,7 @@ final class Sinfo extends SlurmCommand {
             "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json clusters|cluster|M= dead|d responding|r reservation|T"
                     + Listing.OPTIONS);
 
-    /** Slurm's node states. No node has some of them, but scripts filter by them. */
+    /** These are Slurm's node states. No node has some of them, but scripts filter by them. */
     private static final List<String> STATES = Values.list("""
             all, allocated, blocked, cloud, completing, down, drained, draining, drng, failing, future, futr, idle,
             invalid, maintenance, mixed, no_respond, npc, perfctrs, planned, power_down, power_up, powered_down,
@@ -108,7 +108,7 @@ final class Sinfo extends SlurmCommand {
                 : format.columns().stream()
                         .filter(column -> !NodeColumns.isTotal(column))
                         .toList();
-        // By name, so that a line without a partition counts a node of several partitions once.
+        // The nodes are keyed by name, so that a line without a partition counts a node of several partitions once.
         Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
         boolean byPartition = partitions.areClasses() && !options.has("Node");
         for (NodeRow single : columns.sort(
@@ -173,7 +173,7 @@ final class Sinfo extends SlurmCommand {
         return nodes.stream().flatMap(partitions::split).filter(entry -> all || isNamed.test(entry));
     }
 
-    /** Alternatives, each of which is states joined by {@code &}. A state may be shortened. */
+    /** Reads the states as alternatives, each of which is states joined by {@code &}. A state may be shortened. */
     private static List<String> states(String option, String text) {
         String lowerCase = text.toLowerCase(Locale.ROOT);
         for (String word : Values.list(lowerCase.replace('&', ','))) {

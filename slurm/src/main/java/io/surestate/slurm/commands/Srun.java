@@ -51,7 +51,7 @@ import picocli.CommandLine.Command;
         footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
 final class Srun extends SlurmCommand {
 
-    /** What the new job's own srun needs, beyond the job's variables. */
+    /** The new job's own srun needs these options, beyond the job's variables. */
     private static final List<String> STEP_OPTIONS = List.of(
             "label",
             "kill-on-bad-exit",
@@ -137,7 +137,7 @@ final class Srun extends SlurmCommand {
         }
     }
 
-    /** For the caller's terminal, its files, or its place in a job. */
+    /** Returns whether srun needs the caller's terminal, its files, or its place in a job. */
     private boolean needsOwnProcess(SlurmOptions options) {
         return options.has("pty")
                 || options.has("jobid")
@@ -273,7 +273,7 @@ final class Srun extends SlurmCommand {
         }
     }
 
-    /** The command as one task of a job: itself, or for a container a step that {@code srun} starts there. */
+    /** Returns the command as one task of a job: itself, or for a container a step that {@code srun} starts there. */
     private static List<String> oneCommand(String srun, SlurmOptions options, Submitter submitter) {
         if (!ContainerOptions.areGiven(options)) {
             return options.operands();
@@ -287,7 +287,7 @@ final class Srun extends SlurmCommand {
         return words;
     }
 
-    /** What the new job's own srun is to run. */
+    /** Returns what the new job's own srun is to run. */
     private static List<String> commands(List<SlurmOptions> components, SlurmMode mode, Submitter submitter) {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < components.size(); at++) {

@@ -37,7 +37,11 @@ final class Sstat extends SlurmCommand {
             new OptionSyntax("jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert");
     private static final String DEFAULT = "JobID,MaxRSS,MaxRSSNode,AveRSS,MinCPU,AveCPU,NTasks,ConsumedEnergy";
 
-    /** @param step empty on the line of the script, which has the usage of all steps */
+    /**
+     * Describes one line of sstat.
+     *
+     * @param step is empty on the line of the script, which has the usage of all steps
+     */
     private record Line(MeasuredJob job, Optional<StepRow> step) {}
 
     Sstat(CliContext context, Connection connection) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What scancel asks with {@code --interactive} and says with {@code --verbose}. Not thread-safe. */
+/** Asks the questions of {@code scancel --interactive}, and prints the messages of {@code --verbose}. Not thread-safe. */
 public final class CancelDialog {
     private final CliContext context;
     private final SlurmOptions options;
@@ -24,7 +24,7 @@ public final class CancelDialog {
         this.prompt = options.has("interactive") ? Optional.of(new Prompt(context)) : Optional.empty();
     }
 
-    /** Whether the job is to be cancelled. */
+    /** Returns whether the job is to be cancelled. */
     public boolean cancels(JobRecord row) {
         if (row.state().isFinal()) {
             killError(id(row), "Job/step already completing or completed");
@@ -33,7 +33,7 @@ public final class CancelDialog {
         return isConfirmed("Cancel", row, "Terminating job ");
     }
 
-    /** Whether the job is to get the signal. */
+    /** Returns whether the job is to get the signal. */
     public boolean signals(JobRecord row, int number) {
         String target = options.has("full") ? "full " : "";
         return isConfirmed(
@@ -42,7 +42,7 @@ public final class CancelDialog {
                 "Signal " + number + " to " + (target.isEmpty() && options.has("batch") ? "batch " : target) + "job ");
     }
 
-    /** Whether the step is to get the signal, or without one to be cancelled. */
+    /** Returns whether the step is to get the signal, or without one to be cancelled. */
     public boolean signals(StepId step, Optional<Integer> signal) {
         boolean confirmed = prompt.map(
                         user -> user.confirms((signal.isEmpty() ? "Cancel" : "Signal") + " step_id=" + step))

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The subcommands of scontrol that change jobs. */
+/** Runs the subcommands of scontrol that change jobs. */
 public final class JobControl {
     private static final Pattern BY_NAME = Pattern.compile("(?is)(?:job)?name=(.+)");
 
@@ -59,7 +59,7 @@ public final class JobControl {
     /**
      * Requeues jobs.
      *
-     * @param words ids, and the options {@code Incomplete} and {@code State=SpecialExit}
+     * @param words are ids, and the options {@code Incomplete} and {@code State=SpecialExit}
      */
     public void requeue(List<String> words, boolean hold) {
         List<String> ids = new ArrayList<>(words);
@@ -114,7 +114,7 @@ public final class JobControl {
     /**
      * Changes jobs.
      *
-     * @param words such as {@code JobId=17 TimeLimit=+30}, or {@code job 17 Priority=5}
+     * @param words are settings such as {@code JobId=17 TimeLimit=+30}, or {@code job 17 Priority=5}
      */
     public void update(List<String> words) {
         try (Session session = connection.open()) {
@@ -175,7 +175,7 @@ public final class JobControl {
         }
     }
 
-    /** The new priorities. None exceeds the highest so far, and the other jobs keep their order. */
+    /** Returns the new priorities. None exceeds the highest so far, and the other jobs keep their order. */
     private static Map<Job, Integer> reordered(List<Job> first, List<Job> others) {
         ToIntFunction<Job> priority = job -> job.getSpec().getPriority();
         int next = Stream.concat(first.stream(), others.stream())
@@ -194,7 +194,11 @@ public final class JobControl {
         return priorities;
     }
 
-    /** @param words lists of ids, or {@code JobName=NAME} for the caller's live jobs of that name */
+    /**
+     * Returns the jobs that the words name.
+     *
+     * @param words lists of ids, or {@code JobName=NAME} for the caller's live jobs of that name
+     */
     private static List<Job> find(ClusterQueries cluster, List<String> words) {
         String text = String.join(",", words);
         Matcher byName = BY_NAME.matcher(text);

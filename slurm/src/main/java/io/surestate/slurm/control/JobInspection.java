@@ -19,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 
-/** The subcommands of scontrol that tell about one job: {@code pidinfo} and {@code write batch_script}. */
+/** Runs the subcommands of scontrol that tell about one job: {@code pidinfo} and {@code write batch_script}. */
 public record JobInspection(CliContext context, Connection connection) {
     public void pidInfo(String pid) {
         if (!pid.matches("[0-9]{1,9}")) {

@@ -37,7 +37,11 @@ final class JobSettings {
     private String ids = "";
     private Optional<String> name = Optional.empty();
 
-    /** @param words in which a key may also be followed by its value as a word of its own */
+    /**
+     * Parses the words of a command line.
+     *
+     * @param words are the settings, in which a key may also be followed by its value as a word of its own
+     */
     JobSettings(List<String> words, ClusterQueries cluster, ZonedDateTime now) {
         this.cluster = cluster;
         this.now = now;
@@ -56,7 +60,7 @@ final class JobSettings {
         }
     }
 
-    /** A list of ids, or {@code JobName=NAME}. */
+    /** Returns a list of ids, or {@code JobName=NAME}. */
     String ids() {
         return ids;
     }

@@ -15,13 +15,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The processes of jobs on this node, for {@code scontrol pidinfo} and {@code listpids}. It finds those whose variables the caller may read. */
+/**
+ * Finds the processes of jobs on this node, for {@code scontrol pidinfo} and {@code listpids}. It sees those whose variables the
+ * caller may read.
+ */
 public final class LocalProcesses {
     private static final int VARIABLES_BYTES_MAX = 4 << 20;
     private static final int ANCESTORS_MAX = 256;
 
     /**
-     * A process of a job.
+     * Describes a process of a job.
      *
      * @param variables its own, or those of its nearest ancestor that has a job's
      */
@@ -38,7 +41,7 @@ public final class LocalProcesses {
             return node.equals(variables.get("SURESTATE_NODE")) || node.equals(variables.get("SLURMD_NODENAME"));
         }
 
-        /** The value only for the main process of a task. */
+        /** Returns a variable's value for the main process of a task, and a dash for any other. */
         String ofTask(String variable) {
             return Long.toString(pid).equals(variables.get("SLURM_TASK_PID"))
                     ? variables.getOrDefault(variable, "-")

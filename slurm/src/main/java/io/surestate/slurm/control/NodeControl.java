@@ -26,7 +26,7 @@ public record NodeControl(Connection connection) {
     /**
      * Drains or resumes nodes.
      *
-     * @param words such as {@code NodeName=n[1-3] State=DRAIN Reason=fan}
+     * @param words are settings such as {@code NodeName=n[1-3] State=DRAIN Reason=fan}
      */
     public void update(List<String> words) {
         Map<String, String> settings = new HashMap<>();
@@ -69,7 +69,7 @@ public record NodeControl(Connection connection) {
         }
     }
 
-    /** All of them, before any is changed. */
+    /** Finds all nodes of the list, before any is changed. */
     private static List<Node> find(Session session, String list) {
         Map<String, Node> known = new HashMap<>();
         NodeLists.all(session).forEach(entry -> known.put(entry.node().getName(), entry.node()));

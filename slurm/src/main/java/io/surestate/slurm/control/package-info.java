@@ -1,4 +1,4 @@
-/** Does what scontrol and scancel ask for. */
+/** Changes and inspects jobs and nodes for scontrol, and has the prompts of scontrol and scancel. */
 @NullMarked
 package io.surestate.slurm.control;
 

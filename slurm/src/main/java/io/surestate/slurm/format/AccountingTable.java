@@ -7,14 +7,18 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The output of sacct, sacctmgr, sshare and sstat: fixed widths under a rule, or fields between delimiters. Immutable. */
+/** Prints the output of sacct, sacctmgr, sshare and sstat: fixed widths under a rule, or fields between delimiters. Immutable. */
 public final class AccountingTable<T> {
     private final List<Field<T>> fields;
     private final SlurmOptions options;
 
     private record Field<T>(Columns.Column<T> column, int width) {}
 
-    /** @param format such as {@code JobID,State%20} */
+    /**
+     * Creates a table of the fields that the format names.
+     *
+     * @param format is a list such as {@code JobID,State%20}
+     */
     public AccountingTable(Columns<T> columns, String format, SlurmOptions options) {
         this.fields =
                 Values.list(format).stream().map(item -> field(item, columns)).toList();

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The fields that a command can print of each row, by letter and by name. */
+/** Holds the fields that a command can print of each row, by letter and by name. */
 public final class Columns<T> {
     private static final Pattern NUMBER = Pattern.compile("[0-9]+");
     private static final int SORTED_DIGITS = 20;
@@ -23,7 +23,7 @@ public final class Columns<T> {
     /**
      * Describes one field.
      *
-     * @param width in sacct's table; negative = left-aligned
+     * @param width is the width in sacct's table, and is negative for a left-aligned field
      */
     public record Column<T>(String name, String heading, int width, Function<T, Object> value) {
         /** Control characters in names and comments must not reach other users' terminals. */
@@ -31,7 +31,7 @@ public final class Columns<T> {
             return String.valueOf(value.apply(row)).replaceAll("\\p{Cc}", "?");
         }
 
-        /** For JSON, which escapes control characters itself, and has an empty text for none. */
+        /** Returns the value for JSON, which escapes control characters itself, and has an empty text for none. */
         public String raw(T row) {
             String text = String.valueOf(value.apply(row));
             return text.equals("(null)") ? "" : text;
@@ -59,7 +59,7 @@ public final class Columns<T> {
                 key, new Column<>(column.name(), column.heading(), column.width(), part.andThen(column.value()))));
     }
 
-    /** The same fields for other rows. */
+    /** Returns the same fields for other rows. */
     public <R> Columns<R> derive(BiFunction<Column<T>, R, Object> value) {
         Columns<R> derived = new Columns<>();
         byKey.forEach((key, column) -> derived.byKey.put(
@@ -71,7 +71,7 @@ public final class Columns<T> {
         return byKey.containsKey(normalize(key));
     }
 
-    /** The fields that have a letter: small letters first, as in Slurm's {@code %all}. */
+    /** Returns the fields that have a letter: small letters first, as in Slurm's {@code %all}. */
     List<Column<T>> withLetters() {
         return byKey.values().stream()
                 .filter(column -> column.name().length() == 1)
@@ -98,7 +98,7 @@ public final class Columns<T> {
         return column;
     }
 
-    /** A line of scontrol, such as {@code JobId=17 JobName=train}, for keys that are separated by spaces. */
+    /** Returns a line of scontrol, such as {@code JobId=17 JobName=train}, for keys that are separated by spaces. */
     public String pairs(String keys, T row) {
         return Stream.of(keys.split(" ", -1))
                 .map(key -> key + "=" + get(key).text(row))

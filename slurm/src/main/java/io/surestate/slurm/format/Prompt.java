@@ -19,7 +19,7 @@ public final class Prompt {
         this.context = context;
     }
 
-    /** The next line; empty at the end of the input. */
+    /** Prints the question and returns the next line, or empty at the end of the input. */
     public Optional<String> ask(String question) {
         context.out().print(question);
         context.out().flush();

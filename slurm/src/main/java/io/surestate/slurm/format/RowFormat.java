@@ -8,14 +8,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The {@code --format} or {@code --Format} of squeue and sinfo. Immutable. */
+/** Formats rows by the {@code --format} or {@code --Format} of squeue and sinfo. Immutable. */
 public final class RowFormat<T> {
     private static final Pattern BY_LETTER = Pattern.compile("%(\\.?)-?([0-9]{0,4})(.?)([^%]*)");
     private static final Pattern BY_NAME = Pattern.compile("([^,:]+)(?::(\\.?)([0-9]{0,4})([^,]*))?");
     private final String prefix;
     private final List<Field<T>> fields;
 
-    /** @param width negative = left-aligned, 0 = as long as the value */
+    /**
+     * Describes one field of the format.
+     *
+     * @param width is negative for a left-aligned field, and 0 for one that is as long as its value
+     */
     private record Field<T>(Columns.Column<T> column, int width, String suffix) {}
 
     public RowFormat(Columns<T> columns, SlurmOptions options, String defaultFormat) {

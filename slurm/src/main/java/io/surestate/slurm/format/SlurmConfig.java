@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The keys of {@code scontrol show config} that scripts read, with the values that describe this cluster. */
+/** Lists the keys of {@code scontrol show config} that scripts read, with the values that describe this cluster. */
 public final class SlurmConfig {
     public static final String CLUSTER_NAME = "surestate";
 

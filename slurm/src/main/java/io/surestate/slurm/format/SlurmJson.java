@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintStream;
 import java.util.List;
 
-/** One object in the output of {@code --json}, in the conventions of Slurm's data_parser. Not thread-safe. */
+/** Builds one object in the output of {@code --json}, in the conventions of Slurm's data_parser. Not thread-safe. */
 public final class SlurmJson {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private final ObjectNode root = MAPPER.createObjectNode();
 
-    /** The release of Slurm whose forms a document has, by which readers tell them apart. */
+    /** Names the release of Slurm whose forms a document has, by which readers tell them apart. */
     public enum Version {
         V23_02("23", "2", "23.02.0", "v0.0.39"),
         V24_11("24", "11", "24.11.0", "v0.0.42");
@@ -52,7 +52,7 @@ public final class SlurmJson {
     /**
      * Sets a text, number, boolean or list of these.
      *
-     * @param path such as {@code time/start}
+     * @param path is a path such as {@code time/start}
      */
     public SlurmJson put(String path, Object value) {
         parent(path).set(key(path), MAPPER.valueToTree(value));
@@ -71,7 +71,7 @@ public final class SlurmJson {
         return this;
     }
 
-    /** A number that Slurm can also leave unset. */
+    /** Sets a number that Slurm can also leave unset. */
     public SlurmJson number(String path, long value) {
         return number(path, true, value);
     }
@@ -80,7 +80,7 @@ public final class SlurmJson {
         return put(path + "/set", set).put(path + "/infinite", false).put(path + "/number", set ? value : 0);
     }
 
-    /** In minutes; 0 = unlimited. */
+    /** Sets a limit in minutes, where 0 means unlimited. */
     public SlurmJson limit(String path, long millis) {
         return number(path, millis != 0, (millis + 59_999) / 60_000).put(path + "/infinite", millis == 0);
     }

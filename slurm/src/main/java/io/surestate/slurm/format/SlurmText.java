@@ -19,7 +19,7 @@ public final class SlurmText {
 
     private SlurmText() {}
 
-    /** {@code [D-]HH:MM:SS}. */
+    /** Formats a duration as {@code [D-]HH:MM:SS}. */
     public static String duration(long millis) {
         Duration length = Duration.ofMillis(Math.max(0, millis));
         return (length.toDays() > 0 ? length.toDays() + "-" : "")
@@ -31,12 +31,12 @@ public final class SlurmText {
                         length.toSecondsPart());
     }
 
-    /** Without leading zeros, as in squeue: {@code 0:05}. */
+    /** Formats a duration without leading zeros, as squeue does: {@code 0:05}. */
     public static String shortDuration(long millis) {
         return duration(millis).replaceFirst("^(00:)?0?", "");
     }
 
-    /** Local time; {@code absent} for 0. */
+    /** Formats a local time, or returns {@code absent} for 0. */
     public static String time(long millis, ZoneId zone, String absent) {
         return millis == 0 ? absent : TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
     }
@@ -45,7 +45,7 @@ public final class SlurmText {
         return Quantity.formatBytes(bytes / Values.MEBIBYTE * Values.MEBIBYTE).replace("i", "");
     }
 
-    /** For the value of {@code --units}: sizes such as {@code 2G} and {@code 0.50G}. */
+    /** Returns the formatter for a value of {@code --units}, which prints sizes such as {@code 2G} and {@code 0.50G}. */
     public static LongFunction<String> sizeIn(String option, String unit) {
         if (!unit.matches("(?i)[KMGTP]")) {
             throw Values.bad(option, unit, "K, M, G, T or P");
@@ -58,7 +58,7 @@ public final class SlurmText {
                 + suffix;
     }
 
-    /** A limit in Slurm's form, such as {@code cpu=8,gres/gpu=2}; 0 nodes = not limited. */
+    /** Formats a limit in Slurm's form, such as {@code cpu=8,gres/gpu=2}. With 0 nodes, their number is not limited. */
     public static String tres(Quota quota, int nodes) {
         Stream<String> amounts = Quotas.amounts(quota).entrySet().stream().map(amount -> switch (amount.getKey()) {
             case Quotas.CPU -> "cpu=" + cpus(amount.getValue());

@@ -9,7 +9,7 @@ import io.surestate.api.v1.Resources;
 import java.util.List;
 import java.util.Map;
 
-/** Slurm's trackable resources of a whole job. */
+/** Holds Slurm's trackable resources of a whole job. */
 public record Tres(long millicores, long memoryBytes, long gpus) {
     /** A device that its node does not list any more counts as a GPU. */
     public static Tres of(List<Allocation> allocations, Map<String, NodeSpec> hardware) {

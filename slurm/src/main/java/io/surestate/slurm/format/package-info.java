@@ -1,4 +1,4 @@
-/** Prints tables, JSON, times and sizes as Slurm does. */
+/** Prints tables, JSON, prompts, times, sizes and the configuration as Slurm does. */
 @NullMarked
 package io.surestate.slurm.format;
 

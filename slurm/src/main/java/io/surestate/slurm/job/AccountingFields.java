@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The names of the fields of sacct. */
+/** Lists the names of the fields of sacct. */
 public final class AccountingFields {
     /** These are empty on the line of a job, because they are not measured or cannot be set. */
     static final String EMPTY =
@@ -19,7 +19,7 @@ public final class AccountingFields {
                     + "TRESUsageInMinTask TRESUsageInTot TRESUsageOutAve TRESUsageOutMax TRESUsageOutMaxNode "
                     + "TRESUsageOutMaxTask TRESUsageOutTot UserCPU";
 
-    /** Slurm's {@code --long}. */
+    /** These are the fields of Slurm's {@code --long}. */
     public static final String LONG =
             "JobID,JobIDRaw,JobName,Partition,MaxVMSize,MaxVMSizeNode,MaxVMSizeTask,AveVMSize,MaxRSS,"
                     + "MaxRSSNode,MaxRSSTask,AveRSS,MaxPages,MaxPagesNode,MaxPagesTask,AvePages,MinCPU,MinCPUNode,MinCPUTask,"
@@ -46,7 +46,7 @@ public final class AccountingFields {
                 .toList();
     }
 
-    /** For {@code --helpformat}. */
+    /** Returns the table of names that {@code --helpformat} prints. */
     public static String table() {
         List<String> names = all();
         StringBuilder text = new StringBuilder();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** The filters that only sacct has. */
+/** Applies the filters that only sacct has. */
 public final class AccountingFilters {
     public static final String OPTIONS =
             " nnodes|i= ncpus|I= timelimit-min|k= timelimit-max|K= gid|group|g+ constraints|C+ ";

@@ -25,7 +25,7 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/** The fields of jobs in squeue, sacct and scontrol. */
+/** Defines the fields of jobs in squeue, sacct and scontrol. */
 public final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
@@ -56,7 +56,7 @@ public final class JobColumns {
     /**
      * Returns the fields of squeue.
      *
-     * @param expectedStart of a pending job, by uid; 0 = unknown
+     * @param expectedStart gives the start of a pending job by its uid, or 0 if it is unknown
      */
     public static Columns<JobRecord> ofQueue(
             SlurmOptions options, ZoneId zone, LongSupplier now, ToLongFunction<String> expectedStart) {
@@ -104,7 +104,7 @@ public final class JobColumns {
         return columns;
     }
 
-    /** The job's class, or its pools, or else the partition that its script named, which has no effect on placement. */
+    /** Returns the job's class, or its pools, or else the partition that its script named, which has no effect on placement. */
     public static String partition(JobRecord row) {
         if (!row.job().getSpec().getJobClass().isEmpty()) {
             return row.job().getSpec().getJobClass();
@@ -269,7 +269,7 @@ public final class JobColumns {
                         unknown));
     }
 
-    /** Of devices and CPUs; empty if neither was measured. */
+    /** Returns the energy of devices and CPUs, or empty if neither was measured. */
     private static Optional<Long> joules(JobRecord row) {
         return row.usage().stream()
                 .map(usage -> usage.getEnergyJoules() + usage.getCpuEnergyJoules())
@@ -277,7 +277,7 @@ public final class JobColumns {
                 .filter(sum -> sum > 0);
     }
 
-    /** Such as {@code 950} or {@code 1.25K}. */
+    /** Formats an amount such as {@code 950} or {@code 1.25K}. */
     private static String metric(long amount) {
         int power = (Long.toString(amount).length() - 1) / 3;
         return power == 0
@@ -285,7 +285,7 @@ public final class JobColumns {
                 : String.format(Locale.ROOT, "%.2f%c", amount / Math.pow(1_000, power), "KMGTPE".charAt(power - 1));
     }
 
-    /** The time until the run's start; none if {@code sinceMillis} is 0. */
+    /** Returns the time from {@code sinceMillis} until the run's start, or 0 if {@code sinceMillis} is 0. */
     private long waited(JobRecord row, long sinceMillis) {
         JobRun run = row.run();
         long until = run.startMillis() == 0 ? run.endMillis() : run.startMillis();

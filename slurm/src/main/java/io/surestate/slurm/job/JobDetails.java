@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The lines of {@code scontrol show job}. */
+/** Builds the lines of {@code scontrol show job}. */
 public final class JobDetails {
     private static final String NOT_SET = "N/A";
 
@@ -179,7 +179,7 @@ public final class JobDetails {
                 .toList());
     }
 
-    /** An option of the submission, as sbatch has recorded it. */
+    /** Returns an option of the submission, as sbatch has recorded it. */
     private static Optional<String> option(JobRecord row, String name) {
         return SbatchJob.annotation(row.job(), "slurm/" + name);
     }
@@ -217,7 +217,7 @@ public final class JobDetails {
                 + (devices.isEmpty() ? "" : "gpu:" + devices.size() + "(IDX:" + ranges(devices) + ")");
     }
 
-    /** Such as {@code 0-3,8}. */
+    /** Formats numbers as ranges, such as {@code 0-3,8}. */
     private static String ranges(List<Integer> numbers) {
         return HostRanges.of(numbers.stream()
                         .sorted()

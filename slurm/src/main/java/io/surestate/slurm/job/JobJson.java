@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The records of {@code squeue --json} and {@code sacct --json}, under Slurm's keys. */
+/** Builds the records of {@code squeue --json} and {@code sacct --json}, under Slurm's keys. */
 public final class JobJson {
     private final JobRecord row;
     private final Columns<JobRecord> columns;
@@ -71,7 +71,7 @@ public final class JobJson {
                 .limit("time_limit", limit);
     }
 
-    /** A base state, and then flags. */
+    /** Returns a base state, and then flags. */
     private List<String> queueState() {
         return switch (row.state()) {
             case COMPLETING -> List.of("RUNNING", "COMPLETING");
@@ -164,7 +164,7 @@ public final class JobJson {
         return columns.get(column).raw(row);
     }
 
-    /** 0 for other text, which a user can put into an annotation. */
+    /** Parses a number. It returns 0 for other text, which a user can put into an annotation. */
     private static long number(String digits) {
         return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : 0;
     }

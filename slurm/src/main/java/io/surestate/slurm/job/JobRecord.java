@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** One line of squeue or sacct: a job, or elements of an array that have no job. Fetches tasks and history only when asked. */
+/**
+ * Describes one line of squeue or sacct: a job, or elements of an array that have no job. It fetches tasks and history only when
+ * asked.
+ */
 public final class JobRecord {
     private final Job job;
     private final String indices;
@@ -38,7 +41,11 @@ public final class JobRecord {
     private Optional<List<Allocation>> allocations = Optional.empty();
     private long eligibleMillis = -1;
 
-    /** @param indices for an array, the elements that this stands for: {@code 7} or {@code [7-9]} */
+    /**
+     * Creates the line of a job, or of elements of an array.
+     *
+     * @param indices are, for an array, the elements that this stands for: {@code 7} or {@code [7-9]}
+     */
     public JobRecord(Job job, String indices, ClusterQueries cluster) {
         this.job = job;
         this.indices = indices;
@@ -61,7 +68,7 @@ public final class JobRecord {
         return JobNumbers.of(job.hasElement() ? job.getElement().getArrayUid() : job.getUid());
     }
 
-    /** Empty outside arrays. */
+    /** Returns the index or indices in the array, or an empty string outside arrays. */
     public String index() {
         return job.hasElement() ? Integer.toString(job.getElement().getIndex()) : indices;
     }
@@ -72,12 +79,12 @@ public final class JobRecord {
                 : arrayId() + "_" + index();
     }
 
-    /** Its position, if this line is from {@link #components} of a heterogeneous job. */
+    /** Returns the component's position, if this line is from {@link #components} of a heterogeneous job. */
     public Optional<Integer> component() {
         return component;
     }
 
-    /** A line for each component of a heterogeneous job, and otherwise this one. */
+    /** Returns a line for each component of a heterogeneous job, and otherwise this one. */
     public List<JobRecord> components() {
         List<JobSpec> parts = Components.split(job.getSpec());
         if (parts.size() == 1) {
@@ -96,7 +103,10 @@ public final class JobRecord {
         return lines;
     }
 
-    /** As {@link #components} if each has a name of its own like {@code worker-0}, as TorchX names replicas; otherwise this line. */
+    /**
+     * Returns the {@link #components} if each has a name of its own like {@code worker-0}, as TorchX names replicas, and otherwise
+     * this line.
+     */
     public List<JobRecord> replicas() {
         List<JobSpec> parts = Components.split(job.getSpec());
         long names = parts.stream()
@@ -115,7 +125,7 @@ public final class JobRecord {
         return run.map(JobRun::state).orElseGet(() -> SlurmState.of(job));
     }
 
-    /** As {@link #state}, but with Slurm's flag for a special hold. */
+    /** Returns the {@link #state}, but with Slurm's flag for a special hold. */
     SlurmState shownState() {
         return state() == SlurmState.PENDING && job.getStatus().getSpecialExit() ? SlurmState.SPECIAL_EXIT : state();
     }
@@ -130,7 +140,7 @@ public final class JobRecord {
                 ElementName.parse(job.getUid()).map(ElementName::array).orElse(job.getUid()));
     }
 
-    /** A line for each time that the job was queued, oldest first. */
+    /** Returns a line for each time that the job was queued, oldest first. */
     List<JobRecord> runs() {
         List<JobRun> runs = indices.isEmpty()
                 ? JobRun.of(
@@ -145,7 +155,7 @@ public final class JobRecord {
                 .toList();
     }
 
-    /** The last one, unless this line is from {@link #runs}. */
+    /** Returns the job's last run, unless this line is from {@link #runs}. */
     public JobRun run() {
         if (run.isEmpty()) {
             List<JobRecord> runs = runs();
@@ -166,7 +176,7 @@ public final class JobRecord {
         return eligibleMillis;
     }
 
-    /** This line with its start and end moved into a window. */
+    /** Returns this line with its start and end moved into a window. */
     public JobRecord truncated(TimeWindow window) {
         JobRecord line = new JobRecord(job, indices, cluster);
         line.run = Optional.of(window.truncate(run()));
@@ -177,13 +187,16 @@ public final class JobRecord {
         return run().elapsedMillis(nowMillis);
     }
 
-    /** As {@code CODE:SIGNAL}. */
+    /** Returns the exit code as {@code CODE:SIGNAL}. */
     public String exitCode() {
         Termination exit = exit();
         return exit.getSignal() == 0 ? exit.getExitCode() + ":0" : "0:" + exit.getSignal();
     }
 
-    /** That of the task which failed, 1 if the job failed without one, or else that of its first task when it was stopped. */
+    /**
+     * Returns the exit of the task which failed, or code 1 if the task did not start or its exit is unknown. Otherwise, a job that was
+     * stopped has the exit of its first task.
+     */
     public Termination exit() {
         Termination end = termination();
         if (end.getExitCode() != 0 || end.getSignal() != 0) {
@@ -222,7 +235,7 @@ public final class JobRecord {
                 : requested();
     }
 
-    /** What its tasks hold on each node. */
+    /** Returns what its tasks hold on each node. */
     public Map<String, Tres> allocatedByNode() {
         Map<String, TaskGroup> groups =
                 job.getSpec().getGroupsList().stream().collect(Collectors.toMap(TaskGroup::getName, group -> group));
@@ -257,7 +270,7 @@ public final class JobRecord {
         return tasks.get();
     }
 
-    /** Of the ended tasks of the job's last run. */
+    /** Returns the usage of the ended tasks of the job's last run. */
     List<TaskUsage> usage() {
         return isEarlierRun()
                 ? List.of()
@@ -304,7 +317,7 @@ public final class JobRecord {
         return SlurmReasons.of(termination());
     }
 
-    /** Has no code while the run is not over. */
+    /** Returns how the run ended. The result has no code while the run is not over. */
     private Termination termination() {
         if (isEarlierRun()) {
             return run().termination();

@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One accounting record: a job from its submission or requeue to its end or next requeue. Times are 0 if they have not
- * come.
+ * Describes one accounting record: a job from its submission or requeue to its end or next requeue. Times are 0 if they have not come.
  *
  * @param restarts how many runs came before
- * @param firstAttempt of its tasks; those that join an elastic gang have later ones
- * @param termination without a code for the job's last run, whose status has it
+ * @param firstAttempt is the first attempt of its tasks; those that join an elastic gang have later ones
+ * @param termination has no code for the job's last run, whose status has it
  */
 public record JobRun(
         int restarts,
@@ -25,7 +24,7 @@ public record JobRun(
         long startMillis,
         long endMillis,
         Termination termination) {
-    /** Oldest first, and at least one. A job in its first attempt needs no events. */
+    /** Returns the job's runs, the oldest first, and at least one. A job in its first attempt needs no events. */
     static List<JobRun> of(Job job, List<JobEvent> events) {
         List<JobRun> runs = new ArrayList<>();
         int attempt = 1;
@@ -80,7 +79,7 @@ public record JobRun(
         return runs;
     }
 
-    /** Of the elements of an array that have no job. */
+    /** Returns the run of the elements of an array that have no job. */
     static JobRun neverStarted(Job array) {
         return new JobRun(
                 0,

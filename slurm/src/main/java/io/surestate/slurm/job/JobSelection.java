@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** Selects jobs by the ids and filters that squeue, sacct, scancel and scontrol share. */
 public final class JobSelection {
     private static final Pattern ELEMENTS = Pattern.compile("([0-9]+)_\\[([0-9,:-]+)(?:%[0-9]+)?]");
-    /** A number with an optional index or component, and an optional step. */
+    /** This matches a number with an optional index or component, and an optional step. */
     private static final Pattern SLURM_ID = Pattern.compile("[0-9]+([_+][0-9]+)?(\\.\\w+)?");
 
     private final ClusterQueries cluster;
@@ -73,12 +73,12 @@ public final class JobSelection {
         return CliException.refused("NOT_FOUND: Invalid job id specified: " + id);
     }
 
-    /** The jobs with these ids, and the elements of those that are arrays. Unknown numbers and uids are left out. */
+    /** Returns the jobs with these ids, and the elements of those that are arrays. Unknown numbers and uids are left out. */
     public List<Job> byId(List<String> ids, boolean finishedElements) {
         return withElements(ids.stream().flatMap(id -> find(id).stream()), finishedElements);
     }
 
-    /** As {@link #byId}, but if there is only one id, its job must exist. */
+    /** Returns the jobs as {@link #byId} does, but if there is only one id, its job must exist. */
     public List<Job> require(List<String> ids, boolean finishedElements) {
         return ids.size() == 1
                 ? withElements(
@@ -107,7 +107,7 @@ public final class JobSelection {
         return job;
     }
 
-    /** The live jobs and, on request, those that have finished since then. */
+    /** Returns the live jobs and, on request, those that have finished since then. */
     public List<Job> since(long millis, boolean finishedToo) {
         return cluster.jobs()
                 .list("", finishedToo)
@@ -120,12 +120,12 @@ public final class JobSelection {
         return job.getSpec().hasArray() && !job.hasElement();
     }
 
-    /** The lines for those of these jobs that pass the filters. */
+    /** Returns the lines for those of these jobs that pass the filters. */
     public List<JobRecord> records(List<Job> jobs, boolean finishedElements) {
         return lines(jobs, finishedElements).filter(filter()).toList();
     }
 
-    /** The lines of sacct: of each job the last run that passes the window and the filters, or with {@code -D} all. */
+    /** Returns the lines of sacct: of each job the last run that passes the window and the filters, or with {@code -D} all. */
     public List<JobRecord> runs(List<Job> jobs, TimeWindow window) {
         Predicate<JobRecord> onNodes = nodeFilter();
         return lines(jobs, true)
@@ -143,7 +143,7 @@ public final class JobSelection {
                         isArray(job) ? withoutJob(job, finishedElements) : Stream.of(new JobRecord(job, "", cluster)));
     }
 
-    /** The elements that are queued, and on request those that were cancelled while queued. */
+    /** Returns the elements that are queued, and on request those that were cancelled while queued. */
     private Stream<JobRecord> withoutJob(Job array, boolean finishedElements) {
         Stream<JobRecord> queued = elements(array, array.getStatus().getArray().getQueued());
         if (!finishedElements || array.getStatus().getArray().getCancelled() == 0) {
@@ -228,7 +228,7 @@ public final class JobSelection {
         return row -> !options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains);
     }
 
-    /** The filters that hold for all runs of a job or for none. */
+    /** Applies the filters that hold for all runs of a job or for none. */
     private boolean isWanted(JobRecord row) {
         return (!options.has("me") || cluster.isMine(row.job()))
                 && allows("user", user -> users.owns(user, row.job()))

@@ -23,7 +23,7 @@ final class LegacyWaitReasons {
     private static final Pattern RESERVATION = Pattern.compile("it cannot use reservation (\\S+)");
 
     private final Map<String, WaitReason> byUid = new HashMap<>();
-    /** Whether a reservation is what blocks jobs with this reason and time limit. Each answer takes a forecast. */
+    /** This caches whether a reservation is what blocks jobs with this reason and time limit. Each answer takes a forecast. */
     private final Map<String, Boolean> blocking = new HashMap<>();
 
     WaitReason of(Job job, ClusterQueries cluster) {

@@ -11,12 +11,12 @@ import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
 
 /**
- * What the tasks of a job's last run have used, whether they run or have ended.
+ * Holds what the tasks of a job's last run have used, whether they run or have ended.
  *
  * @param tasks those that are measured
  */
 public record MeasuredJob(JobRecord record, List<Task> tasks) {
-    /** The job, or the elements of an array. */
+    /** Returns the job, or the elements of an array. */
     public static List<MeasuredJob> find(Session session, ClusterQueries cluster, List<String> ids) {
         return new JobSelection(cluster, new SlurmOptions())
                 .require(ids, true).stream()

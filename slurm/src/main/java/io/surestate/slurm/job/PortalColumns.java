@@ -7,7 +7,7 @@ import io.surestate.slurm.format.SlurmText;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The further fields of jobs that Open OnDemand and XDMoD ask for. What has no counterpart has Slurm's value for "not set". */
+/** Defines the further fields of jobs that Open OnDemand and XDMoD ask for. What has no counterpart has Slurm's value for "not set". */
 final class PortalColumns {
     private PortalColumns() {}
 
@@ -37,7 +37,7 @@ final class PortalColumns {
         columns.add("Y SchedNodes", "SCHEDNODES", row -> "(null)");
     }
 
-    /** As the submitting client stated it; -1 if it did not, or if the job's variables are private. */
+    /** Returns an id as the submitting client stated it, or -1 if it did not, or if the job's variables are private. */
     private static long id(JobRecord row, Function<SubmitterIds, Long> part) {
         return SubmitterIds.of(row.group()).map(part).orElse(-1L);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The fields of squeue that repeat the options of a job's submission. Those that come from its variables are N/A for a caller
+ * Defines the fields of squeue that repeat the options of a job's submission. Those that come from its variables are N/A for a caller
  * who may not read them.
  */
 final class RequestColumns {
@@ -75,7 +75,7 @@ final class RequestColumns {
                 .findFirst();
     }
 
-    /** Of the program that supervises a batch script. */
+    /** Returns a setting of the program that supervises a batch script. */
     private static Optional<String> setting(JobRecord row, String name) {
         List<String> words = row.group().getCommandList();
         return words.subList(0, Math.max(0, words.indexOf("--"))).stream()

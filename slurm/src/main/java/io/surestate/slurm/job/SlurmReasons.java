@@ -77,7 +77,11 @@ final class SlurmReasons {
         };
     }
 
-    /** @param reasons for CPUs, memory, nodes, jobs and devices */
+    /**
+     * Returns the reason for a class limit on this resource.
+     *
+     * @param reasons has those for CPUs, memory, nodes, jobs and devices, separated by spaces
+     */
     private static String classLimit(String resource, String reasons) {
         List<String> resources = List.of(Quotas.CPU, Quotas.MEMORY, "nodes", "jobs");
         return reasons.split(" ", -1)[resources.contains(resource) ? resources.indexOf(resource) : resources.size()];

@@ -8,13 +8,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Slurm's job states. */
+/** Lists Slurm's job states. */
 public enum SlurmState {
     PENDING("PD"),
     RUNNING("R"),
     COMPLETING("CG"),
     REQUEUED("RQ"),
-    /** Only shown, for a job that is {@link #PENDING}. */
+    /** This state is only shown, for a job that is {@link #PENDING}. */
     SPECIAL_EXIT("SE"),
     COMPLETED("CD"),
     CANCELLED("CA"),
@@ -53,7 +53,7 @@ public enum SlurmState {
         };
     }
 
-    /** The state of a job that has finished in this way. */
+    /** Returns the state of a job that has finished in this way. */
     static SlurmState atEnd(Termination end) {
         return switch (end.getCode()) {
             case END_CODE_COMPLETED -> COMPLETED;
@@ -72,7 +72,7 @@ public enum SlurmState {
         };
     }
 
-    /** The state of a run after which the job was queued again. */
+    /** Returns the state of a run after which the job was queued again. */
     static SlurmState beforeRestart(Termination end) {
         return switch (end.getCode()) {
             case END_CODE_NODE_FAILED -> NODE_FAIL;

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The runs that {@code -S}, {@code -E} and {@code -s} of sacct select, with the defaults of sacct(1), "DEFAULT TIME
- * WINDOW". Both ends are included.
+ * Describes the runs that {@code -S}, {@code -E} and {@code -s} of sacct select, with the defaults of sacct(1), "DEFAULT TIME WINDOW".
+ * Both ends are included.
  *
- * @param states in which a run must have been within the window; none = any
+ * @param states are those in which a run must have been within the window; an empty list allows any
  */
 public record TimeWindow(long startMillis, long endMillis, List<SlurmState> states, long nowMillis) {
-    /** The present, whatever the difference between this machine's clock and the cluster's. */
+    /** This stands for the present, whatever the difference between this machine's clock and the cluster's. */
     private static final long NOW = Long.MAX_VALUE;
 
     private static final long REST_OF_SECOND = 999;
@@ -45,7 +45,7 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
         return window;
     }
 
-    /** Whether it asks for jobs that have ended, while the defaults leave only one instant or nothing of the past. */
+    /** Returns whether it asks for jobs that have ended, while the defaults leave only one instant or nothing of the past. */
     public boolean missesEndedJobs(SlurmOptions options) {
         boolean coversNoPast = options.has("starttime") ? !options.has("endtime") : !options.has("jobs");
         return coversNoPast && states.stream().anyMatch(SlurmState::isFinal);
@@ -55,12 +55,12 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
         return contains(run, run.submitMillis());
     }
 
-    /** Whether the run had started by the window's end, so that its wait does not matter. */
+    /** Returns whether the run had started by the window's end, so that its wait does not matter. */
     public boolean hasSeenStart(JobRun run) {
         return run.startMillis() != 0 && run.startMillis() <= endMillis;
     }
 
-    /** Whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. */
+    /** Returns whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. */
     public boolean containsEligible(JobRecord row) {
         return !row.job().getStatus().getDeferred()
                 && row.eligibleMillis() != 0
@@ -85,7 +85,7 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
                 && overlaps(run.endMillis() == 0 ? run.submitMillis() : run.endMillis(), run.endMillis());
     }
 
-    /** The part of a run that lies within, for {@code --truncate}. A run that starts later has no length. */
+    /** Returns the part of a run that lies within, for {@code --truncate}. A run that starts later has no length. */
     JobRun truncate(JobRun run) {
         if (run.startMillis() == 0 || startMillis == NOW) {
             return run;
@@ -106,7 +106,7 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
                 run.termination());
     }
 
-    /** For {@code --verbose}. */
+    /** Describes the window for {@code --verbose}. */
     public String describe(ZoneId zone) {
         return "Jobs "
                 + (states.isEmpty()
@@ -117,7 +117,11 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
                 + " to " + SlurmText.time(endMillis == NOW ? nowMillis : endMillis, zone, "");
     }
 
-    /** @param until 0 = it lasts */
+    /**
+     * Returns whether a period overlaps the window.
+     *
+     * @param until is 0 if the period has not ended
+     */
     private boolean overlaps(long from, long until) {
         return from <= endMillis && (until == 0 || until >= startMillis);
     }

@@ -1,4 +1,4 @@
-/** Selects and shows jobs, for squeue, sacct and scontrol. */
+/** Selects and shows jobs, for squeue, sacct, scancel, scontrol, sstat and seff. */
 @NullMarked
 package io.surestate.slurm.job;
 

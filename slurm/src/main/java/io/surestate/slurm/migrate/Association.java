@@ -13,23 +13,23 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A node of Slurm's account tree: the cluster, an account, or a user within an account. Not thread-safe. */
+/** Represents a node of Slurm's account tree: the cluster, an account, or a user within an account. Not thread-safe. */
 public final class Association {
-    /** The tenant of users who are directly in Slurm's root account. */
+    /** Users who are directly in Slurm's root account get this tenant. */
     static final String ROOT = "root";
 
     final Entry entry;
 
-    /** The account as a tenant's name. */
+    /** This is the account as a tenant's name. */
     final String tenant;
 
-    /** Empty for an account. */
+    /** This is the user's name, and is empty for an account. */
     final String user;
 
     final Optional<Association> parent;
     final List<Association> children = new ArrayList<>();
 
-    /** Those that it may use, with the inherited ones. */
+    /** These are the QOS that it may use, with the inherited ones. */
     final Set<String> qos = new TreeSet<>();
 
     private final String statedDefault;
@@ -59,7 +59,7 @@ public final class Association {
         return !user.isEmpty();
     }
 
-    /** As Slurm chooses it. */
+    /** Returns the default QOS as Slurm chooses it. */
     String defaultQos() {
         if (!statedDefault.isEmpty()) {
             return statedDefault;
@@ -71,12 +71,12 @@ public final class Association {
         return Names.ofAccount(entry.peek("defaultaccount")).equals(tenant);
     }
 
-    /** Itself and all below it, each before its children. */
+    /** Returns this association and all below it, each before its children. */
     Stream<Association> subtree() {
         return Stream.concat(Stream.of(this), children.stream().flatMap(Association::subtree));
     }
 
-    /** The associations of each user below it. */
+    /** Returns the associations of each user below it. */
     Map<String, List<Association>> byUser() {
         return subtree()
                 .filter(Association::isUser)

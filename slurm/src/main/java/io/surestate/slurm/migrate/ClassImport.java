@@ -3,9 +3,9 @@ package io.surestate.slurm.migrate;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.ClassUsers;
 
-/** What the imports of partitions and QOS have in common. */
+/** Holds what the imports of partitions and QOS have in common. */
 final class ClassImport {
-    /** Between the priorities of classes; more than a job's own priority can overcome. */
+    /** The priorities of classes are this far apart, which is more than a job's own priority can overcome. */
     static final int PRIORITY_STEP = 2_500;
 
     /** An empty list would allow everybody. */
@@ -14,7 +14,7 @@ final class ClassImport {
 
     private ClassImport() {}
 
-    /** Whether a class can have this name; if not, that is reported. */
+    /** Returns whether a class can have this name; if not, that is reported. */
     static boolean take(Entry entry, String key, String name) {
         entry.take(key);
         boolean valid = JobClasses.isValidName(name);

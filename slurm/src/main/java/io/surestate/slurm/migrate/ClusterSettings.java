@@ -20,7 +20,7 @@ final class ClusterSettings {
             + "|cachegroups|schedulerport|grestypes|selecttype|clustername|minjobage|maxjobcount|srunportrange|prioritycalc"
             + "|batchstart|unkillable|launchtype|maxjobid|firstjobid).*";
 
-    /** By a pattern of keys. */
+    /** This pairs a pattern of keys with the advice for them. */
     private static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry(
                     "(prolog|epilog|healthcheck).*",

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The settings on one line of Slurm's files. It tracks which were taken, so that every other one becomes a finding. Not thread-safe. */
+/**
+ * Holds the settings on one line of Slurm's files. It tracks which were taken, so that every other one becomes a finding. Not
+ * thread-safe.
+ */
 final class Entry {
     private static final String ZERO = "It cannot be 0, and is left out.";
 
@@ -26,8 +29,10 @@ final class Entry {
     private final List<Finding> findings;
 
     /**
-     * @param values by key in lower case
-     * @param findings of the whole import
+     * Creates the entry of one line.
+     *
+     * @param values are keyed in lower case
+     * @param findings are those of the whole import
      */
     Entry(String place, String subject, Map<String, String> values, List<Finding> findings) {
         this.place = place;
@@ -36,12 +41,12 @@ final class Entry {
         this.findings = findings;
     }
 
-    /** Reads a value without counting it as carried over. Empty if it is absent. */
+    /** Reads a value without counting it as carried over. The result is empty if it is absent. */
     String peek(String key) {
         return values.getOrDefault(key, "");
     }
 
-    /** The first of these spellings that is set. */
+    /** Takes the first of these spellings that is set. */
     Optional<String> take(String... keys) {
         taken.addAll(List.of(keys));
         return Stream.of(keys).map(this::peek).filter(value -> !value.isEmpty()).findFirst();
@@ -58,7 +63,7 @@ final class Entry {
         return Values.list(take(key).orElse(""));
     }
 
-    /** Empty also for no limit. */
+    /** Takes a count. The result is empty if it is absent or means no limit. */
     Optional<Integer> takeCount(String... keys) {
         return take(keys).filter(text -> !Times.isUnlimited(text)).map(text -> count(field(keys[0]), text));
     }
@@ -72,7 +77,7 @@ final class Entry {
         return (int) Math.min(Integer.MAX_VALUE, Long.parseLong(digits) * (digits.equals(text) ? 1 : 1_024));
     }
 
-    /** As {@link #takeCount}, for a value that cannot be 0 here. */
+    /** Takes a count as {@link #takeCount} does, for a value that cannot be 0 here. */
     Optional<Integer> takePositive(String key) {
         Optional<Integer> count = takeCount(key);
         if (count.equals(Optional.of(0))) {
@@ -86,7 +91,7 @@ final class Entry {
         return !take(key).orElse("no").matches("(?i)no|false|down|0");
     }
 
-    /** 0 = none. */
+    /** Takes a time limit, and returns 0 if there is none. */
     long takeMillis(String... keys) {
         Optional<String> stated = take(keys).filter(text -> !text.equalsIgnoreCase("none") && !Times.isUnlimited(text));
         long millis =
@@ -97,7 +102,7 @@ final class Entry {
         return millis;
     }
 
-    /** For messages. */
+    /** Returns the key with its file and line, for messages. */
     String field(String key) {
         return place + ": " + key;
     }
@@ -106,7 +111,11 @@ final class Entry {
         report(key, peek(key), reason);
     }
 
-    /** @param value the part of the key's value that is meant */
+    /**
+     * Records a finding about a key.
+     *
+     * @param value the part of the key's value that is meant
+     */
     void report(String key, String value, String reason) {
         taken.add(key);
         reported.add(key);
@@ -123,7 +132,7 @@ final class Entry {
                 place, subject, key + "=" + (key.endsWith("pass") ? "..." : Redaction.of(peek(key))), reason, false));
     }
 
-    /** The keys that are set, and were neither taken nor reported. */
+    /** Returns the keys that are set, and were neither taken nor reported. */
     List<String> rest() {
         return values.keySet().stream()
                 .filter(key -> !taken.contains(key) && !peek(key).isEmpty())

@@ -31,7 +31,11 @@ final class PartitionImport {
 
     private record Partition(Entry entry, JobClass.Builder rules, Set<String> nodes, int tier) {}
 
-    /** @param qos by Slurm's name, with their limits and priorities */
+    /**
+     * Prepares the conversion of the partitions in the file.
+     *
+     * @param qos has the QOS by Slurm's name, with their limits and priorities
+     */
     PartitionImport(SlurmConfFile conf, Map<String, JobClass.Builder> qos, Optional<Association> accounts) {
         this.conf = conf;
         this.qos = qos;
@@ -134,7 +138,7 @@ final class PartitionImport {
                 .ifPresent(mebibytes -> rules.setDefaultMemoryPerCpuBytes(mebibytes * Values.MEBIBYTE));
     }
 
-    /** Of two limits, where 0 is none. */
+    /** Returns the lower of two limits, where 0 means no limit. */
     private static long lower(long one, long other) {
         return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
     }
@@ -181,7 +185,7 @@ final class PartitionImport {
         }
     }
 
-    /** In lower case; empty for ALL. */
+    /** Returns the names in lower case, or none for ALL. */
     private static List<String> names(Entry entry, String key) {
         List<String> names = Values.list(entry.take(key).orElse("").toLowerCase(Locale.ROOT));
         return names.contains("all") ? List.of() : names;

@@ -12,7 +12,11 @@ import java.util.stream.Stream;
 
 /** Reads the output of {@code sacctmgr} or {@code sshare} with {@code -P} or {@code -p}. */
 final class PipeTable {
-    /** @param cells by heading in lower case */
+    /**
+     * Holds one row of a table.
+     *
+     * @param cells are keyed by their heading in lower case
+     */
     record Row(String place, Map<String, String> cells) {
         String get(String heading) {
             return cells.getOrDefault(heading, "");
@@ -21,7 +25,11 @@ final class PipeTable {
 
     private PipeTable() {}
 
-    /** @param command that prints the table, for messages */
+    /**
+     * Returns the rows of a table that must have the required columns.
+     *
+     * @param command is the one that prints the table, for messages
+     */
     static List<Row> read(HardwareSource source, String command, String... required) {
         List<String> lines = source.text().lines().toList();
         List<String> headings = List.of();

@@ -13,10 +13,14 @@ import java.util.TreeSet;
 /**
  * Converts the QOS and DefaultQOS of Slurm's associations to the {@code allow} and {@code defaultFor} of classes.
  *
- * @param classes by Slurm's name
+ * @param classes are keyed by Slurm's name
  */
 record QosAccess(Association root, Map<String, JobClass.Builder> classes) {
-    /** @param restricted whether Slurm keeps users to the QOS of their association */
+    /**
+     * Sets who may use each QOS, and whose default it is.
+     *
+     * @param restricted whether Slurm keeps users to the QOS of their association
+     */
     void apply(boolean restricted) {
         Map<String, List<Association>> byUser = root.byUser();
         root.subtree().forEach(one -> one.entry.take("qos", "defaultqos"));
@@ -45,7 +49,7 @@ record QosAccess(Association root, Map<String, JobClass.Builder> classes) {
                 .isPresent();
     }
 
-    /** Whole accounts where all in them have the QOS, and otherwise users. */
+    /** Returns who may use a QOS: whole accounts where all in them have it, and otherwise users. */
     private ClassUsers allowed(String name, Map<String, List<Association>> byUser) {
         Set<String> tenants = new TreeSet<>();
         Set<String> users = new TreeSet<>();

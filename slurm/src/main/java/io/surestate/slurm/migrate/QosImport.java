@@ -24,7 +24,7 @@ final class QosImport {
     private final SlurmConfFile conf;
     private final Map<String, Entry> rows = new TreeMap<>();
 
-    /** By Slurm's name. */
+    /** This holds the classes by Slurm's name. */
     private final Map<String, JobClass.Builder> classes = new TreeMap<>();
 
     QosImport(SlurmConfFile conf, Optional<HardwareSource> table, List<Finding> findings) {
@@ -52,7 +52,7 @@ final class QosImport {
         return Objects.requireNonNull(classes.get(name));
     }
 
-    /** By Slurm's name. */
+    /** Returns the classes by Slurm's name. */
     Map<String, JobClass.Builder> classes() {
         return Collections.unmodifiableMap(classes);
     }
@@ -82,7 +82,7 @@ final class QosImport {
         return tres.isEmpty() ? Optional.empty() : Optional.of(tres.asJobSize());
     }
 
-    /** @param heading and {@code alias} are patterns of the columns' names */
+    /** Takes one set of limits from a row. {@code heading} and {@code alias} are patterns of the columns' names. */
     private static Optional<ClassLimits> limits(Entry entry, String heading, String alias) {
         TresList tres = TresList.take(entry, heading.formatted("tres"), alias.formatted("tres"));
         ClassLimits.Builder limits = ClassLimits.newBuilder().setNodes(tres.nodes());

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 final class RuleFiles {
     private RuleFiles() {}
 
-    /** The text of each file, by name. One has objects of one kind, and no more than one command takes. */
+    /** Returns the text of each file, by name. A file has objects of one kind, and no more than one command takes. */
     static SortedMap<String, String> of(List<ConfigResource> resources) {
         SortedMap<String, String> files = new TreeMap<>();
         StringBuilder text = new StringBuilder();

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The lines of {@code slurm.conf}, sorted into settings, nodes and partitions. Not thread-safe. */
+/** Holds the lines of {@code slurm.conf}, sorted into settings, nodes and partitions. Not thread-safe. */
 final class SlurmConfFile {
     private static final String PARTITION = "partitionname";
 
@@ -38,7 +38,7 @@ final class SlurmConfFile {
         this.findings = findings;
         for (SlurmLine line : SlurmIncludes.expand(source)) {
             if (line.kind().equals(PARTITION)) {
-                // It could hide an access list.
+                // A warning about a partition's line is an error, because the fault could hide an access list.
                 line.warnings(false)
                         .filter(warning -> !warning.matches("(?is).*tresbillingweights.*"))
                         .findFirst()
@@ -74,7 +74,7 @@ final class SlurmConfFile {
         return new Entry(place(line), subject, values, findings);
     }
 
-    /** The line's values over the defaults; empty if the line only sets defaults. */
+    /** Returns the line's values over the defaults, or empty if the line only sets defaults. */
     private static Optional<Map<String, String>> withDefaults(SlurmLine line, Map<String, String> defaults) {
         boolean isDefault = name(line).equalsIgnoreCase("default");
         Map<String, String> values = isDefault ? defaults : new LinkedHashMap<>(defaults);
@@ -123,7 +123,7 @@ final class SlurmConfFile {
         return SlurmOptions.expandHosts(field, list.toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
-    /** The nodes of a partition, where a name may stand for a node set. */
+    /** Returns the nodes of a partition, where a name may stand for a node set. */
     Set<String> takeNodes(Entry partition) {
         Set<String> nodes = new LinkedHashSet<>();
         Map<String, SlurmLine> sets = new HashMap<>();
@@ -154,28 +154,28 @@ final class SlurmConfFile {
                 .toList();
     }
 
-    /** By name, in the order of the file. */
+    /** Returns the partitions by name, in the order of the file. */
     Map<String, Entry> partitions() {
         return Collections.unmodifiableMap(partitions);
     }
 
-    /** The line of a cluster-wide key; an empty one if the file leaves it at its default. */
+    /** Returns the line of a cluster-wide key, or an empty one if the file leaves it at its default. */
     Entry setting(String key) {
         return settings.computeIfAbsent(key, absent -> new Entry(file, "cluster", Map.of(), findings));
     }
 
-    /** In lower case, and without counting it as carried over. */
+    /** Returns the value of a cluster-wide key in lower case, without counting it as carried over. */
     String peek(String key) {
         return setting(key).peek(key).toLowerCase(Locale.ROOT);
     }
 
-    /** Whether Slurm enforces the {@code limits}, or the access to {@code qos}, of its accounting database. */
+    /** Returns whether Slurm enforces the {@code limits}, or the access to {@code qos}, of its accounting database. */
     boolean enforces(String what) {
         List<String> words = Values.list(peek("accountingstorageenforce").replace("2", "limits"));
         return words.contains(what) || words.contains("all") || (what.equals("limits") && words.contains("safe"));
     }
 
-    /** Of a factor of Slurm's priority formula; 0 if that is not in use. */
+    /** Returns the weight of a factor of Slurm's priority formula, or 0 if that is not in use. */
     int weight(String factor) {
         String key = "priorityweight" + factor;
         boolean multifactor = !peek("prioritytype").contains("basic");

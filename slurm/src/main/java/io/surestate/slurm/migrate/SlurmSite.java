@@ -12,17 +12,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The files of a Slurm site. Pure.
+ * Holds the files of a Slurm site. Pure.
  *
- * @param accounts from {@code sacctmgr dump}
- * @param shares from {@code sshare}; needs the accounts
+ * @param accounts come from {@code sacctmgr dump}
+ * @param shares come from {@code sshare}, and need the accounts
  */
 record SlurmSite(
         HardwareSource slurmConf,
         Optional<HardwareSource> accounts,
         Optional<HardwareSource> qosTable,
         Optional<HardwareSource> shares) {
-    /** @param resources each after those that it needs */
+    /**
+     * Holds the converted objects, and the findings about what was not carried over.
+     *
+     * @param resources are ordered so that each follows those that it needs
+     */
     record Converted(List<ConfigResource> resources, List<Finding> findings) {}
 
     Converted convert(long nowMillis) {

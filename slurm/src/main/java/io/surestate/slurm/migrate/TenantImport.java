@@ -9,14 +9,14 @@ import java.util.Map;
 /**
  * Converts Slurm's accounts to tenants, and their users to members.
  *
- * @param usage by tenant
+ * @param usage is keyed by tenant
  */
 record TenantImport(SlurmConfFile conf, Association root, Map<String, List<PastUsage>> usage) {
     private static final int MEMBERS_MAX = 1_000;
     private static final String PARENT_SHARE = "(?i)parent|2147483647";
     private static final String MAX_WALL = "maxwalldurationperjob";
 
-    /** Each after its parent. */
+    /** Returns the tenants, each after its parent. */
     List<Tenant> tenants() {
         long longest = conf.enforces("limits") ? takeMaxWall(root) : 0;
         return root.subtree()
@@ -82,7 +82,7 @@ record TenantImport(SlurmConfFile conf, Association root, Map<String, List<PastU
         }
     }
 
-    /** For those with several accounts. */
+    /** Returns an object with the default tenant for each user who has several accounts. */
     List<User> users() {
         return root.byUser().values().stream()
                 .filter(all -> all.stream().map(one -> one.tenant).distinct().count() > 1)

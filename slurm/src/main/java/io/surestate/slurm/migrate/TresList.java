@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 
 /**
- * A limit on Slurm's trackable resources, such as {@code cpu=64,mem=1.5T,gres/gpu=8,node=2}.
+ * Holds a limit on Slurm's trackable resources, such as {@code cpu=64,mem=1.5T,gres/gpu=8,node=2}.
  *
- * @param nodes 0 = not limited
+ * @param nodes is 0 if their number is not limited
  */
 record TresList(Quota amounts, int nodes) {
 

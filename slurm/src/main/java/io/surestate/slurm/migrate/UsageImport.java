@@ -18,7 +18,7 @@ final class UsageImport {
     /**
      * RawUsage is CPU seconds that decay with the half-life, so holding one CPU for ever gives the half-life over ln 2.
      *
-     * @return by tenant
+     * @return the past usage by tenant
      */
     static Map<String, List<PastUsage>> read(
             HardwareSource source, Association root, long halfLifeMillis, long nowMillis, List<Finding> findings) {

@@ -1,4 +1,4 @@
-/** Converts the rules of a Slurm site to objects for ssctl apply. Start at {@link io.surestate.slurm.migrate.SlurmSite}. */
+/** Converts the rules of a Slurm site to objects for ssctl apply. {@link io.surestate.slurm.migrate.SlurmSite} is the entry point. */
 @NullMarked
 package io.surestate.slurm.migrate;
 

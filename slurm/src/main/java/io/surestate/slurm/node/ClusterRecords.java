@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The records of {@code scontrol show} for nodes, partitions, reservations and the topology, each as its lines. Pure. */
+/** Builds the records of {@code scontrol show} for nodes, partitions, reservations and the topology, each as its lines. Pure. */
 public final class ClusterRecords {
     private static final List<String> NODE = List.of(
             "NodeName CoresPerSocket",
@@ -62,7 +62,7 @@ public final class ClusterRecords {
     /**
      * Returns the records of the partitions.
      *
-     * @param named empty = all
+     * @param named is empty for all partitions
      */
     public static List<List<String>> partitions(Partitions partitions, List<NodeLists.Entry> nodes, String named) {
         Map<String, List<NodeLists.Entry>> members = new TreeMap<>();
@@ -142,7 +142,7 @@ public final class ClusterRecords {
                 names.distinct().sorted(Comparator.comparing(Columns::sortable)).toList());
     }
 
-    /** With its present or next window. */
+    /** Returns the record of a reservation, with its present or next window. */
     public static List<String> reservation(AdvanceReservation one, ZoneId zone, long nowMillis) {
         long start = startMillis(one);
         long end = start + one.getDurationMillis();
@@ -170,7 +170,7 @@ public final class ClusterRecords {
         return since >= 0 && since < one.getDurationMillis() ? "ACTIVE" : "INACTIVE";
     }
 
-    /** The lines of {@code sinfo --reservation}, with their heading. */
+    /** Returns the lines of {@code sinfo --reservation}, with their heading. */
     public static List<String> reservationTable(List<AdvanceReservation> all, ZoneId zone, long nowMillis) {
         int width = all.stream().mapToInt(one -> one.getName().length()).reduce("RESV_NAME".length(), Math::max);
         String format = "%-" + width + "s  %8s  %19s  %19s  %11s  %s";
@@ -189,9 +189,9 @@ public final class ClusterRecords {
     }
 
     /**
-     * A line for each topology domain, as a switch. Level 0 is next to the nodes.
+     * Returns a line for each topology domain, as a switch. Level 0 is next to the nodes.
      *
-     * @param named a domain or a node; empty = all
+     * @param named is a domain or a node, or empty for all
      */
     public static List<String> topology(List<NodeLists.Entry> nodes, String named) {
         Map<List<Domain>, Switch> switches = new LinkedHashMap<>();

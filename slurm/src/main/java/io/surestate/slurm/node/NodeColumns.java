@@ -28,7 +28,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The fields of sinfo and scontrol. */
+/** Defines the fields of sinfo and scontrol. */
 public final class NodeColumns {
     private static final Map<String, String> SHORT_STATES =
             Map.of("allocated", "alloc", "mixed", "mix", "drained", "drain", "draining", "drng", "future", "futr");
@@ -55,7 +55,7 @@ public final class NodeColumns {
         return column.heading().matches("NODELIST|NODES.*|CPUS\\(.*");
     }
 
-    /** Slurm's flag for a node that its pool has not switched on; empty for others. */
+    /** Returns Slurm's flag for a node that its pool has not switched on, or an empty string for others. */
     public static String power(NodeLists.Entry entry) {
         return switch (entry.node().getStatus().getPoolMember().getPhase()) {
             case POOL_PHASE_OFF -> "powered_down";
@@ -95,7 +95,7 @@ public final class NodeColumns {
         return SHORT_STATES.getOrDefault(state(entry), state(entry));
     }
 
-    /** A base state, and then flags. */
+    /** Returns a base state, and then flags. */
     static List<String> flags(NodeLists.Entry node) {
         List<String> states = new ArrayList<>(
                 switch (state(node)) {
@@ -195,7 +195,7 @@ public final class NodeColumns {
                 .collect(Collectors.joining(",")));
     }
 
-    /** One, unless the CPUs that the node offers divide evenly among its sockets. */
+    /** Returns the number of sockets, or 1 if the CPUs that the node offers do not divide evenly among them. */
     private static long sockets(NodeLists.Entry entry) {
         int sockets = entry.node().getSpec().getSockets();
         return sockets > 0 && cpus(entry) % sockets == 0 ? sockets : 1;
@@ -285,7 +285,7 @@ public final class NodeColumns {
         return Partitions.isPlaceholder(entry) ? 0 : 1;
     }
 
-    /** Allocated, idle, other and total. */
+    /** Returns the allocated, idle, other and total amounts. */
     private static String byState(
             List<NodeLists.Entry> nodes,
             ToLongFunction<NodeLists.Entry> used,
@@ -299,7 +299,7 @@ public final class NodeColumns {
         return allocated + "/" + idle + "/" + (total - allocated - idle) + "/" + total;
     }
 
-    /** Why the node, or all of its devices, take no tasks; empty if they do. */
+    /** Returns why the node, or all of its devices, take no tasks, or empty if they do. */
     public static Optional<String> reason(NodeLists.Entry entry) {
         NodeStatus status = entry.node().getStatus();
         return isAvailable(entry)
@@ -307,7 +307,7 @@ public final class NodeColumns {
                 : Optional.of(status.hasCordon() ? status.getCordon().getReason() : status.getReason());
     }
 
-    /** A condition under which no task can use any device of the node. */
+    /** Returns a condition under which no task can use any device of the node. */
     private static Optional<NodeCondition> withheldDevices(NodeLists.Entry entry) {
         List<Device> devices = entry.node().getSpec().getDevicesList();
         return entry.node().getStatus().getConditionsList().stream()
@@ -339,7 +339,7 @@ public final class NodeColumns {
                 .collect(Collectors.joining(",")));
     }
 
-    /** A word that {@code --gres} accepts: the MIG profile, or the model's first word with a digit. */
+    /** Returns a word that {@code --gres} accepts: the MIG profile, or the model's first word with a digit. */
     private static String type(Device device) {
         return Stream.of((device.getPartition() + " " + device.getModel()).split("[^\\w.]", -1))
                 .filter(word -> word.matches(".*[0-9].*"))

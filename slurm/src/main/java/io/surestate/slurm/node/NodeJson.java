@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 
-/** The records of {@code sinfo --json}, under Slurm's keys. */
+/** Builds the records of {@code sinfo --json}, under Slurm's keys. */
 public final class NodeJson {
-    /** The fields in which the nodes of one record agree. */
+    /** The nodes of one record agree in these fields. */
     public static final List<String> COMMON =
             List.of("PartitionName", "State", "Features", "Gres", "GresUsed", "Reason", "TimeStamp");
 

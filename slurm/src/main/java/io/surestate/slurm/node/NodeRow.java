@@ -4,7 +4,7 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.command.cluster.NodeLists;
 import java.util.List;
 
-/** A line of sinfo: nodes that agree in all shown fields but the totals, and the partitions of their cluster. */
+/** Describes a line of sinfo: nodes that agree in all shown fields but the totals, and the partitions of their cluster. */
 public record NodeRow(List<NodeLists.Entry> nodes, Partitions partitions) {
     public NodeRow(NodeLists.Entry node, Partitions partitions) {
         this(List.of(node), partitions);
@@ -14,7 +14,7 @@ public record NodeRow(List<NodeLists.Entry> nodes, Partitions partitions) {
         return nodes.get(0);
     }
 
-    /** Of its first partition. */
+    /** Returns the rules of its first partition. */
     JobClass rules() {
         return partitions.rules(first());
     }

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The partitions that Slurm's commands show: the job classes with nodes or, in a cluster that has none, each pool and {@code all}.
+ * Holds the partitions that Slurm's commands show: the job classes with nodes or, in a cluster that has none, each pool and
+ * {@code all}.
  *
- * @param classes by name, with the QOS
+ * @param classes has the job classes by name, including the QOS
  * @param areClasses whether one of them is a partition
  */
 public record Partitions(SortedMap<String, JobClass> classes, boolean areClasses) {
@@ -28,12 +29,12 @@ public record Partitions(SortedMap<String, JobClass> classes, boolean areClasses
         return new Partitions(classes, classes.values().stream().anyMatch(one -> !one.getQos()));
     }
 
-    /** Whether it only stands for a partition without nodes. */
+    /** Returns whether the entry only stands for a partition without nodes. */
     static boolean isPlaceholder(NodeLists.Entry entry) {
         return entry.node().getName().isEmpty();
     }
 
-    /** One for each partition that has none of these nodes. */
+    /** Returns a placeholder for each partition that has none of these nodes. */
     public Stream<NodeLists.Entry> placeholders(List<NodeLists.Entry> nodes) {
         Set<String> used =
                 nodes.stream().flatMap(entry -> namesOf(entry).stream()).collect(Collectors.toSet());
@@ -52,7 +53,7 @@ public record Partitions(SortedMap<String, JobClass> classes, boolean areClasses
         return areClasses() ? node.getJobClassesList() : List.of(node.getPool().isEmpty() ? ALL : node.getPool());
     }
 
-    /** The node once for each of its partitions, as if it were in no other. */
+    /** Returns the node once for each of its partitions, as if it were in no other. */
     public Stream<NodeLists.Entry> split(NodeLists.Entry entry) {
         if (!areClasses()) {
             return Stream.of(entry);
@@ -64,12 +65,12 @@ public record Partitions(SortedMap<String, JobClass> classes, boolean areClasses
         });
     }
 
-    /** The rules of the node's first partition. */
+    /** Returns the rules of the node's first partition. */
     public JobClass rules(NodeLists.Entry entry) {
         return rules(namesOf(entry).stream().findFirst().orElse(""));
     }
 
-    /** A pool has none. */
+    /** Returns the rules of a partition. A pool has none. */
     JobClass rules(String name) {
         return areClasses() && classes.containsKey(name)
                 ? Objects.requireNonNull(classes.get(name))

@@ -1,4 +1,4 @@
-/** Shows nodes, partitions and reservations, for sinfo and scontrol. */
+/** Shows nodes, partitions, reservations and the topology, for sinfo and scontrol. */
 @NullMarked
 package io.surestate.slurm.node;
 

@@ -36,15 +36,19 @@ public final class OptionSyntax {
     /**
      * Declares the options.
      *
-     * @param declarations such as {@code nodes|N= hold|H exclusive?}: the name and its aliases, then {@code =} for a
-     *     required value, {@code ?} for an optional one, {@code +} for a list to which each repetition adds, or {@code *}
-     *     for a flag whose value is how often it is given
+     * @param declarations are words such as {@code nodes|N= hold|H exclusive?}: the name and its aliases, then {@code =} for a
+     *     required value, {@code ?} for an optional one, {@code +} for a list to which each repetition adds, or {@code *} for a flag
+     *     whose value is how often it is given
      */
     public OptionSyntax(String declarations) {
         this(declarations, "");
     }
 
-    /** @param refusedDeclarations options that are parsed only to be refused, and so are never suggested */
+    /**
+     * Declares the options, and further ones that are refused.
+     *
+     * @param refusedDeclarations options that are parsed only to be refused, and so are never suggested
+     */
     public OptionSyntax(String declarations, String refusedDeclarations) {
         keptAbbreviations = Map.of();
         refused = refusedDeclarations.isEmpty() ? Set.of() : new OptionSyntax(refusedDeclarations).byName.keySet();
@@ -69,7 +73,7 @@ public final class OptionSyntax {
     /**
      * Returns this syntax with abbreviations that keep their meaning although options were added that begin alike.
      *
-     * @param abbreviations such as {@code j[obs] u[ser]}, which also stands for {@code jo} and {@code job}
+     * @param abbreviations are words such as {@code j[obs] u[ser]}, which also stands for {@code jo} and {@code job}
      */
     public OptionSyntax keeping(String abbreviations) {
         return new OptionSyntax(
@@ -90,13 +94,13 @@ public final class OptionSyntax {
         return byName.containsKey("--" + name);
     }
 
-    /** Whether the option is declared, and takes no value. */
+    /** Returns whether the option is declared, and takes no value. */
     public boolean isFlag(String name) {
         Declared option = byName.get("--" + name);
         return option != null && !option.takesValue() && !option.counts();
     }
 
-    /** Such as {@code [-N|--nodes=VALUE] [--usage]}, without the options that are refused. */
+    /** Returns a synopsis such as {@code [-N|--nodes=VALUE] [--usage]}, without the options that are refused. */
     private String synopsis() {
         Map<Declared, String> letters = new HashMap<>();
         byName.forEach((spelling, option) ->

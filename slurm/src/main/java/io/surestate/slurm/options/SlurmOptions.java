@@ -24,11 +24,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
+/** Holds the parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
 public final class SlurmOptions {
     private static final int HOST_FILE_BYTES_MAX = 1 << 20;
     private static final int HOSTS_MAX = 1_000_000;
-    /** A comma within brackets does not end it. */
+    /** This matches an item of a host list, which a comma within brackets does not end. */
     private static final Pattern HOST_ITEM = Pattern.compile("(?:[^,\\s\\[]++|\\[[^]]*+]?)++");
     /** Each of these options replaces the others of its set. */
     private static final List<Set<String>> ALTERNATIVES = List.of(
@@ -70,7 +70,7 @@ public final class SlurmOptions {
     /**
      * Takes the options that were not given, in any form, from the environment.
      *
-     * @param optionsByVariable such as {@code SQUEUE_STATES} for {@code state}
+     * @param optionsByVariable maps, for example, {@code SQUEUE_STATES} to {@code state}
      */
     public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) {
         new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
@@ -91,7 +91,7 @@ public final class SlurmOptions {
         later.values.forEach((name, given) -> put(name, given.value(), given.where()));
     }
 
-    /** A warning for each option that one of its alternatives replaced. */
+    /** Returns a warning for each option that one of its alternatives replaced. */
     public List<String> conflicts() {
         return List.copyOf(conflicts);
     }
@@ -112,7 +112,7 @@ public final class SlurmOptions {
         laterComponents.add(component);
     }
 
-    /** These options, and then those of each further component of a heterogeneous job or step. */
+    /** Returns these options, and then those of each further component of a heterogeneous job or step. */
     public List<SlurmOptions> components() {
         return Stream.concat(Stream.of(this), laterComponents.stream()).toList();
     }
@@ -158,7 +158,7 @@ public final class SlurmOptions {
         }
     }
 
-    /** A positive number. */
+    /** Returns the option's value, which must be a positive number. */
     public Optional<Integer> count(String name) {
         return get(name, (option, value) -> Values.count(option, value, 1));
     }
@@ -172,7 +172,7 @@ public final class SlurmOptions {
         return hostsInOrder(name).stream().distinct().toList();
     }
 
-    /** The same with repetitions, for which {@code HOST*COUNT} is short. */
+    /** Returns the hosts as {@link #hosts} does, but with repetitions, for which {@code HOST*COUNT} is short. */
     public List<String> hostsInOrder(String name) {
         return get(name, (option, text) -> repeated(option, text.contains("/") ? hostFile(option, text) : text))
                 .orElse(List.of());

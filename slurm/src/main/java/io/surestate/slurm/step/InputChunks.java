@@ -21,7 +21,7 @@ public final class InputChunks {
     private static final Duration END_WAIT = Duration.ofMillis(500);
     private static final Duration BACKGROUND_POLL = Duration.ofSeconds(1);
 
-    /** Whether the whole input is in the first chunk; false if that is not known soon. */
+    /** This says whether the whole input is in the first chunk. It is false if that is not known soon. */
     private final CompletableFuture<Boolean> complete = new CompletableFuture<>();
 
     private ByteString pending = ByteString.EMPTY;
@@ -101,7 +101,7 @@ public final class InputChunks {
         }
     }
 
-    /** All of a short input that ends at once, such as /dev/null or a small file. Call it before {@link #next}. */
+    /** Returns all of a short input that ends at once, such as /dev/null or a small file. The caller must ask before {@link #next}. */
     public Optional<ByteString> whole() {
         boolean known = complete.join();
         synchronized (this) {

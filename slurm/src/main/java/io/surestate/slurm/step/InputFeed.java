@@ -62,7 +62,7 @@ public final class InputFeed {
         });
     }
 
-    /** Through Exec in this task, whose command it fills in. */
+    /** Returns a feed that works through Exec in this task, whose command it fills in. */
     public static InputFeed remote(CliContext context, Session session, ExecStart task, String step) {
         return new InputFeed(step, (arguments, chunk) -> {
             ExecStart start = task.toBuilder()

@@ -23,19 +23,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sbatch job that this process runs in, read from the files of the agent's {@code surestate-batch}.
+ * Describes the sbatch job that this process runs in, read from the files of the agent's {@code surestate-batch}.
  *
  * @param state the directory of those files
  */
 public record JobAllocation(Map<String, String> environment, Path state, List<Host> hosts) {
-    /** Long enough for a task that is about to start. */
+    /** This is long enough for a task that is about to start. */
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
     /**
-     * One node's share.
+     * Describes one node's share.
      *
      * @param address its name in Slurm's variables
-     * @param group of the task that holds the share; empty if the job has only one task on each node
+     * @param group is that of the task that holds the share, or empty if the job has only one task on each node
      * @param task its index in that group
      */
     public record Host(int index, String name, String address, int tasks, int cpus, int gpus, String group, int task) {
@@ -93,7 +93,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
     }
 
-    /** The job's uid, if the id is its number or, for an element, {@code ARRAY_INDEX}. */
+    /** Returns the job's uid, if the id is its number or, for an element, {@code ARRAY_INDEX}. */
     public Optional<String> uidIfNamed(String id) {
         return hasId(id) || id.equals(variable("SLURM_ARRAY_JOB_ID") + "_" + variable("SLURM_ARRAY_TASK_ID"))
                 ? Optional.of(variable("SURESTATE_JOB_UID"))
@@ -110,7 +110,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                 .build();
     }
 
-    /** Between SIGTERM and SIGKILL. */
+    /** Returns the time between SIGTERM and SIGKILL. */
     Duration grace() {
         String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
         return Duration.ofMillis(

@@ -32,9 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * The components of the surrounding job, each as an allocation of its own. A job that is not heterogeneous has one.
- */
+/** Holds the components of the surrounding job, each as an allocation of its own. A job that is not heterogeneous has one. */
 public record JobComponents(List<JobAllocation> all) {
     private static final int MILLI = 1_000;
 
@@ -101,7 +99,7 @@ public record JobComponents(List<JobAllocation> all) {
         return environment;
     }
 
-    /** For the agent's {@code surestate-batch}: the script's variables, and the hosts of a plain mpirun. */
+    /** Returns the script's variables and the hosts of a plain mpirun, as lines for the agent's {@code surestate-batch}. */
     public List<String> describe() {
         List<String> lines = new ArrayList<>();
         all.get(0).hosts().forEach(host -> lines.add("host " + host.name() + " " + host.tasks()));

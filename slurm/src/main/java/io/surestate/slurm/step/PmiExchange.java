@@ -43,17 +43,17 @@ final class PmiExchange implements AutoCloseable {
     private final Optional<ServerSocket> listener;
     private final Map<Integer, Socket> nodes = new HashMap<>();
     private final Set<Integer> waiting = new HashSet<>();
-    /** Exit codes by node. */
+    /** This holds the exit codes by node. */
     private final Map<Integer, Integer> ended = new HashMap<>();
 
-    /** By node, the lines that wait for it to connect. */
+    /** This maps each node to the lines that wait for it to connect. */
     private final Map<Integer, String> undelivered = new HashMap<>();
 
     private final StringBuilder keys = new StringBuilder();
     private final CompletableFuture<Integer> aborted = new CompletableFuture<>();
 
     /**
-     * A step of one node needs no port.
+     * Prepares the exchange. A step of one node needs no port.
      *
      * @param openMpi the fields of {@link OpenMpiDetection}
      */
@@ -74,10 +74,10 @@ final class PmiExchange implements AutoCloseable {
     }
 
     /**
-     * For the plan of a node.
+     * Returns the fields for the plan of a node.
      *
      * @param application the number of the node's part of the step
-     * @param address of this node
+     * @param address is that of this node
      */
     List<String> fields(int node, int application, String address) {
         List<String> fields = new ArrayList<>(List.of(
@@ -99,7 +99,7 @@ final class PmiExchange implements AutoCloseable {
         return fields;
     }
 
-    /** Which ranks share a node: runs of first node, number of nodes and ranks on each. */
+    /** Describes which ranks share a node, as runs of first node, number of nodes and ranks on each. */
     private static String mapping(List<Slots.Share> shares) {
         StringJoiner runs = new StringJoiner(",", "(vector,", ")");
         List<Integer> nodeOfRank = Slots.Share.nodeOfEachRank(shares);
@@ -119,7 +119,7 @@ final class PmiExchange implements AutoCloseable {
         return runs.toString();
     }
 
-    /** The number of ranks from this one on that share its node. */
+    /** Returns the number of ranks from this one on that share its node. */
     private static int consecutive(List<Integer> nodeOfRank, int rank) {
         int end = rank;
         while (end < nodeOfRank.size() && nodeOfRank.get(end).equals(nodeOfRank.get(rank))) {
@@ -197,7 +197,7 @@ final class PmiExchange implements AutoCloseable {
         checkForMissingNodes();
     }
 
-    /** All tasks of this node have ended. */
+    /** Records that all tasks of this node have ended. */
     synchronized void ended(int node, int code) {
         ended.put(node, code);
         checkForMissingNodes();
@@ -213,7 +213,11 @@ final class PmiExchange implements AutoCloseable {
         });
     }
 
-    /** @param reason empty if a node has given it */
+    /**
+     * Aborts the step on all nodes with this exit code, unless it is aborted already.
+     *
+     * @param reason is empty if a node has given it
+     */
     private synchronized void abort(int code, String reason) {
         if (aborted.complete(code)) {
             if (!reason.isEmpty()) {
@@ -236,7 +240,7 @@ final class PmiExchange implements AutoCloseable {
         try {
             socket.getOutputStream().write(lines.getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException gone) {
-            // As in listen.
+            // The node's exit code tells what became of its tasks.
         }
     }
 

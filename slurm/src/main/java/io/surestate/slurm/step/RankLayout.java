@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * How many tasks a step has, and which ranks share a node. Pure.
+ * Describes how many tasks a step has, and which ranks share a node. Pure.
  *
  * @param candidates the nodes that it may use
- * @param ranks of each node that it uses
+ * @param ranks has the ranks of each node that it uses
  */
 record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks) {
     static RankLayout of(SlurmOptions options, JobAllocation job) {
@@ -64,7 +64,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
         return new RankLayout(candidates, distribution.ranks(counts));
     }
 
-    /** Of a range, the fewest; in strict Slurm mode, as many as the step can use. */
+    /** Returns the number of nodes. Of a range it takes the fewest or, in strict Slurm mode, as many as the step can use. */
     private static int nodes(String option, String text, int candidates, JobAllocation job) {
         String[] ends = text.split("-(?=[0-9]+$)", 2);
         int least = Values.count(option, ends[0], 1);
@@ -73,7 +73,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
                 : least;
     }
 
-    /** Those of the job on these nodes, unless the script has set another number. */
+    /** Returns the number of the job's tasks on these nodes, unless the script has set another number. */
     private static int usualTasks(SlurmOptions options, JobAllocation job, List<JobAllocation.Host> hosts) {
         Optional<Integer> fillingCpus = options.count("cpus-per-task")
                 .filter(cpus -> job.mode().fillsCpusWithTasks()

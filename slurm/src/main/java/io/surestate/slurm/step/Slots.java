@@ -27,13 +27,13 @@ final class Slots implements AutoCloseable {
     private final boolean overlap;
     private final List<FileLock> held = new ArrayList<>();
 
-    /** A step's part of one node; {@code gpus} are indexes among the job's there. */
+    /** Describes a step's part of one node; {@code gpus} are indexes among the job's there. */
     record Share(JobAllocation.Host host, List<Integer> ranks, int cpus, List<Integer> gpus) {
         int tasks() {
             return ranks.size();
         }
 
-        /** For each rank of a step, the position of its node among these. */
+        /** Returns, for each rank of a step, the position of its node among these. */
         static List<Integer> nodeOfEachRank(List<Share> shares) {
             Integer[] nodes = new Integer[shares.stream().mapToInt(Share::tasks).sum()];
             for (int node = 0; node < shares.size(); node++) {
@@ -45,7 +45,11 @@ final class Slots implements AutoCloseable {
         }
     }
 
-    /** @param overlap whether to ignore other steps */
+    /**
+     * Opens the job's file of slots.
+     *
+     * @param overlap whether to ignore other steps
+     */
     Slots(Path state, boolean overlap) throws IOException {
         this.file = FileChannel.open(
                 state.resolve(StepProtocol.SLOTS_FILE),

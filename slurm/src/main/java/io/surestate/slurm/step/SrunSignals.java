@@ -24,7 +24,7 @@ public final class SrunSignals {
     /**
      * Has no effect before {@link #trap}.
      *
-     * @param step as {@code JOB.STEP}
+     * @param step has the form {@code JOB.STEP}
      * @param forward sends a signal to all tasks
      * @param stop ends them
      */
@@ -74,7 +74,7 @@ public final class SrunSignals {
         return before != 0 && interruptedMillis - before <= REPEAT_MILLIS;
     }
 
-    /** The exit code of srun, given that of its tasks. */
+    /** Returns the exit code of srun, given that of its tasks. */
     public int exitCode(int ofTasks) {
         return aborted ? StepProtocol.SIGNAL_BASE + INTERRUPT : ofTasks;
     }

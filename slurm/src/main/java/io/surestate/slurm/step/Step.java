@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One call of srun inside an sbatch job. The tasks on this node are its descendants; other nodes cost one Exec each. */
+/** Runs one call of srun inside an sbatch job. The tasks on this node are its descendants; other nodes cost one Exec each. */
 public final class Step {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(StepProtocol.SLOT_POLL_MILLIS);
     private static final Duration STOP_MARGIN = Duration.ofSeconds(StepProtocol.STOP_MARGIN_SECONDS);
@@ -38,7 +38,7 @@ public final class Step {
     private final SlurmOptions options;
     private final List<Runnable> stops = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<Integer>> results = new CopyOnWriteArrayList<>();
-    /** Completes only with the failure of a streamed input. */
+    /** This completes only with the failure of a streamed input. */
     private final CompletableFuture<Integer> inputFailure = new CompletableFuture<>();
 
     /** Only a step that needs an agent connects to the servers. */

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The identity of a step on the node of its srun: its number, its directory, and its lines in the
+ * Keeps the identity of a step on the node of its srun: its number, its directory, and its lines in the
  * {@link io.surestate.api.StepLog}. The agent's {@code Step::LocalSrun} does the same. Thread-safe.
  */
 final class StepJournal {
@@ -64,7 +64,7 @@ final class StepJournal {
         return origin(job) + number;
     }
 
-    /** As {@code JOB.STEP}. */
+    /** Returns the id as {@code JOB.STEP}. */
     String slurmId() {
         return job.variable("SLURM_JOB_ID") + "." + number;
     }
@@ -73,7 +73,7 @@ final class StepJournal {
         return job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + id()).resolve(name);
     }
 
-    /** The numbers of the steps of this node's srun that run, separated by spaces. */
+    /** Returns the numbers of the steps of this node's srun that run, separated by spaces. */
     String runningSteps() {
         String prefix = StepProtocol.STEP_DIRECTORY_PREFIX + origin(job);
         return Stream.of(Objects.requireNonNullElse(job.state().toFile().list(), new String[0]))

@@ -11,7 +11,7 @@ public final class StepNumbers {
         return node == 0 ? 0 : OTHER_NODES_FIRST + node * PER_NODE;
     }
 
-    /** The position, among the job's nodes, of the one whose srun has started a step. */
+    /** Returns the position, among the job's nodes, of the one whose srun has started a step. */
     public static int nodeOf(long step) {
         return (int) (Math.max(0, step - OTHER_NODES_FIRST) / PER_NODE);
     }

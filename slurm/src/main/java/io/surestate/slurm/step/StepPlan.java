@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class StepPlan {
     private static final List<String> HOOKS = List.of("task-prolog", "task-epilog");
 
-    /** What an agent runs that would otherwise pass over the commands of ranks, or their hooks. */
+    /** An agent runs this instead if it would otherwise pass over the commands of ranks, or their hooks. */
     private static final List<String> OUTDATED_AGENT = List.of(
             "sh",
             "-c",
@@ -49,7 +49,11 @@ final class StepPlan {
     private final CallerLimits limits;
     private final Optional<ContainerOptions> container;
 
-    /** @param shares of all parts of the step */
+    /**
+     * Creates the plan of one part of a step.
+     *
+     * @param shares are those of all parts of the step
+     */
     StepPlan(StepPart part, Optional<ContainerOptions> container, List<Slots.Share> shares, int id) {
         this.part = part;
         this.job = part.job();
@@ -70,7 +74,7 @@ final class StepPlan {
      * Describes the tasks on one node of this part.
      *
      * @param streamed whether the input follows in chunks
-     * @param pmi the fields for the node's PMI server; empty = it has none
+     * @param pmi the fields for the node's PMI server, which are empty if it has none
      */
     ByteString encode(int node, boolean streamed, List<String> pmi) {
         List<String> fields = new ArrayList<>(pmi);
@@ -134,7 +138,7 @@ final class StepPlan {
                         : program);
     }
 
-    /** Its {@code --job-name}, or else its program. */
+    /** Returns the step's {@code --job-name}, or else the name of its program. */
     String name() {
         return options.get("job-name").orElse(options.operands().get(0).replaceFirst("(?s).*/", ""));
     }
@@ -151,7 +155,7 @@ final class StepPlan {
                 .map(Duration::ofSeconds);
     }
 
-    /** Whether each task is to see only some of its node's GPUs. */
+    /** Returns whether each task is to see only some of its node's GPUs. */
     private boolean bindsGpus() {
         return !options.get("gpu-bind").orElse(job.variable("SLURM_GPU_BIND")).endsWith("none");
     }
@@ -249,19 +253,19 @@ final class StepPlan {
         }
     }
 
-    /** Whether all tasks have the same file for this stream, or all none. */
+    /** Returns whether all tasks have the same file for this stream, or all none. */
     boolean isShared(String stream) {
         return mode(stream)
                 .filter(mode -> isTask(mode) || FileNames.isPerTask(mode))
                 .isEmpty();
     }
 
-    /** That of the first task. */
+    /** Returns the first task's file for this stream. */
     Optional<Path> sharedFile(String stream) {
         return file(stream, 0, 0).map(directory()::resolve);
     }
 
-    /** Whether tasks read what srun reads, from its standard input or from one file. */
+    /** Returns whether tasks read what srun reads, from its standard input or from one file. */
     boolean forwardsInput() {
         return mode("input")
                 .filter(mode -> mode.equals("none") || FileNames.isPerTask(mode))
@@ -297,7 +301,7 @@ final class StepPlan {
         }
     }
 
-    /** Empty if the task uses the stream of srun. */
+    /** Returns a task's file for this stream, or empty if the task uses the stream of srun. */
     private Optional<String> file(String stream, int node, int local) {
         String number = job.variable("SLURM_JOB_ID");
         Slots.Share share = shares.get(node);

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a step needs of its job's allocation.
+ * Describes what a step needs of its job's allocation.
  *
  * @param candidates the nodes that it may use
- * @param ranks of each node that it uses
- * @param gpusPerTask GPUs that only one task sees; 0 = none
- * @param gpusPerNode GPUs that the tasks of a node share; 0 = they see all and reserve none
+ * @param ranks has the ranks of each node that it uses
+ * @param gpusPerTask counts the GPUs that only one task sees, and may be 0
+ * @param gpusPerNode counts the GPUs that the tasks of a node share; with 0, they see all and reserve none
  */
 record StepRequest(
         List<JobAllocation.Host> candidates,
@@ -28,7 +28,7 @@ record StepRequest(
         int nodes = layout.ranks().size();
         int most = layout.ranks().stream().mapToInt(List::size).max().orElseThrow();
         int cpus = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow();
-        // Where nodes differ, the most that enough of them have.
+        // Where nodes differ, this is the most GPUs that enough of them have.
         int gpus =
                 candidates.stream().mapToInt(JobAllocation.Host::gpus).sorted().toArray()[candidates.size() - nodes];
         int inherited = Stream.of("SRUN_CPUS_PER_TASK", "SLURM_CPUS_PER_TASK")
@@ -80,7 +80,7 @@ record StepRequest(
         return new StepRequest(candidates.subList(0, ranks.size()), ranks, cpusPerTask, gpusPerTask, gpusPerNode);
     }
 
-    /** How many run on each node that it uses. */
+    /** Returns how many tasks run on each node that it uses. */
     List<Integer> tasks() {
         return ranks.stream().map(List::size).toList();
     }

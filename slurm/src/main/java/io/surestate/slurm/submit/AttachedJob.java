@@ -47,7 +47,7 @@ public final class AttachedJob {
         this.id = JobNumbers.of(job.getUid());
     }
 
-    /** Returns the job once its tasks have started or it has ended; empty if {@code --immediate} passed first. */
+    /** Returns the job once its tasks have started or it has ended, or empty if {@code --immediate} passed first. */
     public Optional<Job> awaitStart() {
         long begunMillis = context.time().millis();
         PendingReason reason = new PendingReason(context);
@@ -115,7 +115,7 @@ public final class AttachedJob {
         log.verbose("jobid " + id + ": nodes(" + nodes.size() + "):`" + HostRanges.of(nodes) + "'");
     }
 
-    /** For a command that is interrupted. */
+    /** Prints that the allocation is revoked, if the command is interrupted before the job has started. */
     public void announceRevocation() {
         if (!started) {
             log.info("Job allocation " + id + " has been revoked.");

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The job of salloc or srun --pty. It lasts as long as one command on its first node, and has that command's result. */
+/** Manages the job of salloc or srun --pty. It lasts as long as one command on its first node, and has that command's result. */
 public final class InteractiveJob {
     public static final String SCRIPT = "#!/bin/sh\nexec " + StepProtocol.INTERACTIVE_PROGRAM + " hold\n";
     /** An image need not have Perl. */

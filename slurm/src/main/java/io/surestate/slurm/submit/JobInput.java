@@ -32,12 +32,12 @@ public final class JobInput {
         this.chunks = chunks;
     }
 
-    /** Whether {@code --input} names a file of this host, as opposed to tasks or to files on the nodes. */
+    /** Returns whether {@code --input} names a file of this host, as opposed to tasks or to files on the nodes. */
     public static boolean isLocalFile(String mode) {
         return !mode.matches("all|none|-|[0-9]+|.*%.*");
     }
 
-    /** Empty if there is nothing to forward. */
+    /** Opens the input, or returns empty if there is nothing to forward. */
     public static Optional<JobInput> open(CliContext context, SlurmOptions options) {
         String mode = options.get("input").orElse("all");
         if (options.has("pty") || options.has("test-only") || mode.equals("none") || mode.contains("%")) {
@@ -79,7 +79,7 @@ public final class JobInput {
         }
     }
 
-    /** Also returns once the job has finished. */
+    /** Waits until the job meets the condition or has finished, and returns it. */
     private Job await(Job job, SlurmSubmission submission, Predicate<Job> condition) {
         while (true) {
             Optional<Job> now = submission
@@ -113,7 +113,7 @@ public final class JobInput {
         try {
             submission.cancel(job, "its input could not be forwarded");
         } catch (RuntimeException failed) {
-            // Also when srun has ended meanwhile and closed the session.
+            // The cancellation also fails when srun has ended meanwhile and closed the session.
             failure.join().addSuppressed(failed);
         }
     }

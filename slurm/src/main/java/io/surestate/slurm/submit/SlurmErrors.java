@@ -31,7 +31,7 @@ public final class SlurmErrors {
         }
     }
 
-    /** What to throw for a submission that the servers have refused. */
+    /** Returns what to throw for a submission that the servers have refused. */
     static RuntimeException ofSubmission(
             SurestateException refused, String command, SlurmOptions options, TaskGroup group, ClusterQueries cluster) {
         if (refused.code() != ErrorCode.ERROR_CODE_UNSATISFIABLE) {

@@ -50,7 +50,7 @@ public final class SlurmSubmission {
                 .setSpec(job.spec(arguments, Map.of()));
     }
 
-    /** For a job whose caller waits for it: it writes no output files, and must not run twice. */
+    /** Translates a job whose caller waits for it. Such a job writes no output files, and must not run twice. */
     public Job.Builder translateAttached(
             Script script, SlurmOptions options, List<String> arguments, Submitter submitter) {
         Job.Builder job = translate(script, options, arguments, submitter);
@@ -69,7 +69,7 @@ public final class SlurmSubmission {
                 .setSpec(job.containerTasks(command));
     }
 
-    /** Whether srun must start a container for each task, because a node may be unable to start one for a step. */
+    /** Returns whether srun must start a container for each task, because a node may be unable to start one for a step. */
     public boolean needsContainerTasks(SlurmOptions options, Submitter submitter) {
         return new ContainerOptions(options, submitter).describeTasks() && !cluster.runsContainerSteps();
     }
@@ -108,7 +108,7 @@ public final class SlurmSubmission {
         return admitted;
     }
 
-    /** As sbatch --wait: the script's exit code, the highest for an array, or 1 if the job failed without one. */
+    /** Waits as sbatch --wait does. It returns the script's exit code, the highest for an array, or 1 if the job failed without one. */
     public int awaitScript(Job job) {
         if (succeeds(job)) {
             return ExitCode.DONE;
@@ -130,7 +130,7 @@ public final class SlurmSubmission {
         return done || JobWaiter.terse(context, session).await(job.getUid()) == ExitCode.DONE;
     }
 
-    /** The job as it is now; empty while the cluster does not answer. */
+    /** Returns the job as it is now, or empty while the cluster does not answer. */
     Optional<Job> poll(Job job) {
         try {
             return cluster.jobs().find(job.getTenant(), job.getUid()).map(GetJobResponse::getJob);
@@ -142,7 +142,7 @@ public final class SlurmSubmission {
         }
     }
 
-    /** To the tasks of its steps. A job that does not run gets none. */
+    /** Sends a signal to the tasks of the job's steps. A job that does not run gets none. */
     public void signal(Job job, int number) {
         try {
             session.call(

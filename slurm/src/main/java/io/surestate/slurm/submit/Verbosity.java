@@ -27,7 +27,7 @@ public record Verbosity(String command, SlurmOptions options, PrintStream err) {
         }
     }
 
-    /** The options in effect, wherever they were given. */
+    /** Prints the options in effect, wherever they were given. */
     public void listOptions() {
         if (!reaches(1)) {
             return;
@@ -51,7 +51,7 @@ public record Verbosity(String command, SlurmOptions options, PrintStream err) {
         return value.isEmpty() ? "set" : value;
     }
 
-    /** What the options were translated to. */
+    /** Prints what the options were translated to. */
     void describeRequest(Job.Builder job) {
         if (!reaches(2)) {
             return;

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Translations for four nodes with 16 cores, 8 GiB and 8 GPUs each. */
+/** Tests translations for four nodes with 16 cores, 8 GiB and 8 GPUs each. */
 class SbatchJobTest implements SbatchJob.ClusterFacts {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
@@ -87,7 +87,7 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(translate("#SBATCH -p small,all").getPoolsList()).isEmpty();
     }
 
-    /** 0.3.0 ignored the option, whatever its value. */
+    /** Scripts for 0.3.0, which ignores the option whatever its value, must keep working. */
     @Test
     void portsThatCannotBeReservedAreIgnoredWithAWarning() {
         level = FeatureLevels.NAMED_PORTS;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** On the four nodes of {@link SbatchJobTest}. */
+/** Tests segments on the four nodes of {@link SbatchJobTest}. */
 class SegmentsTest {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();

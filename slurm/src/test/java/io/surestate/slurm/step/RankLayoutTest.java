@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RankLayoutTest {
-    /** In a job of three nodes, each with four CPUs and two tasks. */
+    /** Returns the ranks of a step in a job of three nodes, each with four CPUs and two tasks. */
     private static String ranks(String options, Map<String, String> environment) {
         List<JobAllocation.Host> hosts = IntStream.range(0, 3)
                 .mapToObj(at -> new JobAllocation.Host(at, "n" + at, "10.0.0." + at, 2, 4, 0, "", 0))

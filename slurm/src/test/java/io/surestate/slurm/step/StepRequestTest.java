@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Steps of an exclusive job whose nodes have 0, 8 and 4 GPUs. */
+/** Tests the steps of an exclusive job whose nodes have 0, 8 and 4 GPUs. */
 class StepRequestTest {
     @TempDir
     Path work;

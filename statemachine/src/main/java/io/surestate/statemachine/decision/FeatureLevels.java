@@ -3,9 +3,9 @@ package io.surestate.statemachine.decision;
 import io.surestate.api.DeviceCondition;
 import java.util.function.Predicate;
 
-/** Levels of apply behaviour. What a level does is frozen; a change of behaviour is a new handler from a new level. */
+/** Defines the levels of apply behaviour. What a level does is frozen; a change of behaviour is a new handler from a new level. */
 public final class FeatureLevels {
-    /** Of clusters that never raised it. */
+    /** A cluster that never raised its level has this one. */
     public static final int FIRST = 1;
     /** Holds that ended do not count towards the holds of a tenant. */
     public static final int ONLY_ACTIVE_HOLDS_COUNT = 2;
@@ -200,12 +200,12 @@ public final class FeatureLevels {
     /** A setting applies quotas, class limits and advance reservations to the plans of external schedulers. */
     public static final int EXTERNAL_LIMITS = 10;
 
-    /** Highest level whose entries this build applies; of new clusters. */
+    /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 
     private FeatureLevels() {}
 
-    /** The conditions that the ledger heeds at this level. */
+    /** Returns the conditions that the ledger heeds at this level. */
     public static Predicate<DeviceCondition> deviceConditions(int level) {
         return condition -> level >= (condition == DeviceCondition.RDMA ? RDMA_CONDITION : DEVICE_CONDITIONS);
     }

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The services of tenants. A put numbers the version, and a deletion cancels the replicas. The service controller does everything else. */
+/**
+ * Stores the services of tenants. A put numbers the version, and a deletion cancels the replicas. The service controller does
+ * everything else.
+ */
 public final class ServiceKind extends ResourceKind<Service> {
     ServiceKind() {
         super(

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Options for the environment, directory and output files of tasks. */
+/** Declares the options for the environment, directory and output files of tasks. */
 final class ProcessOptions {
     @Option(
             names = {"-e", "--env"},
@@ -55,7 +55,7 @@ final class ProcessOptions {
                     "Wait for this job or array to succeed, and copy a file or directory that it left to inputs/JOB; may be repeated.")
     private List<String> inputs = List.of();
 
-    /** The values of {@code --output} that are not files. */
+    /** Lists the values of {@code --output} that are not files. */
     static final class Formats implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

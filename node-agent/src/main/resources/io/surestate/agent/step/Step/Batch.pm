@@ -1,4 +1,4 @@
-# Is the main process of each task of an sbatch job, which has one task per node. The first runs the script; the others
+# This is the main process of each task of an sbatch job, which has one task per node. The first runs the script; the others
 # hold their nodes for srun until they are stopped.
 #
 # The keys are tasks (of the whole job), unset (variables), ssctl (used if PATH has none), signal ([B:]NAME), requeue (0 or

@@ -1,4 +1,4 @@
-# Is srun for a step of one task on this node, without a JVM. Every other step, and every error in a command line, is left
+# Acts as srun for a step of one task on this node, without a JVM. Every other step, and every error in a command line, is left
 # to ssctl (io.surestate.slurm.step), with which this shares the files of slots and steps. LocalStepIT compares the two.
 package Step::LocalSrun;
 use strict;

@@ -41,7 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The Configuration gRPC service. Any server reads; changes go to the leader. */
+/** Implements the Configuration gRPC service. Any server reads; changes go to the leader. */
 final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase {
     private final Mutations mutations;
     private final Reads reads;

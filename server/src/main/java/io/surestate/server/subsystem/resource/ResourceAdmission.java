@@ -30,8 +30,10 @@ final class ResourceAdmission {
     private final BiFunction<StateView, ConfigResource, Optional<String>> conflicts;
 
     /**
-     * @param problems why this server's configuration forbids an object
-     * @param conflicts why the cluster's state does
+     * Creates the admission with its two checks.
+     *
+     * @param problems says why this server's configuration forbids an object
+     * @param conflicts says why the cluster's state does
      */
     ResourceAdmission(
             Function<ConfigResource, Optional<String>> problems,
@@ -40,7 +42,7 @@ final class ResourceAdmission {
         this.conflicts = conflicts;
     }
 
-    /** Why the cluster's state forbids one of the admitted objects. */
+    /** Returns why the cluster's state forbids one of the admitted objects. */
     Optional<Refused> refusal(StateView view, List<ConfigResource> admitted) {
         return admitted.stream()
                 .flatMap(resource -> conflicts

@@ -77,7 +77,11 @@ public final class SchedulingLoop implements Controller {
     private long restUntilNanos;
     private long learnAtMillis;
 
-    /** @param reader runs what may wait for the disk */
+    /**
+     * Creates the loop, which does nothing until this server leads.
+     *
+     * @param reader runs what may wait for the disk
+     */
     public SchedulingLoop(ControllerContext at, ChangedJobs changes, Executor reader, TelemetryCache telemetry) {
         this.at = at;
         this.changes = changes;

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This server's {@code secretKeyFile}. While it is unusable, the keys last read still decrypt, and none encrypts. Thread-safe. */
+/** Reads this server's {@code secretKeyFile}. While it is unusable, the keys last read still decrypt, and none encrypts. Thread-safe. */
 final class KeyFile {
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
     private static final int BYTES_MAX = 64 << 10;
@@ -31,17 +31,17 @@ final class KeyFile {
         return path.isPresent();
     }
 
-    /** The keys last read. Does not block. */
+    /** Returns the keys that were last read, without blocking. */
     Optional<Keyring> keys() {
         return keys;
     }
 
-    /** Why the file is unusable. Does not block. */
+    /** Returns why the file is unusable, without blocking. */
     Optional<String> problem() {
         return problem;
     }
 
-    /** The keys that the file has at present; refuses the request if it is unusable. */
+    /** Returns the keys that the file has at present, or refuses the request if the file is unusable. */
     synchronized Keyring require() {
         reload();
         if (problem.isPresent()) {

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** The lines of sacct with those of steps: in strict Slurm mode, with {@code --steps}, or for ids such as {@code 17.0}. */
+/**
+ * Builds the lines of sacct with those of steps, which it shows in strict Slurm mode, with {@code --steps}, or for ids such as
+ * {@code 17.0}.
+ */
 public final class StepAccounting {
     /** Other fields of the job are empty on the line of a step. */
     private static final Set<String> OF_JOB = Set.of("account", "cluster");
@@ -21,7 +24,7 @@ public final class StepAccounting {
     /**
      * One line shows a job or one of its steps.
      *
-     * @param step empty on the job's own line
+     * @param step is empty on the job's own line
      */
     public record Line(JobRecord job, Optional<StepRow> step) {}
 

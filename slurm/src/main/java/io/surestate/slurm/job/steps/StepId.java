@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A job's id with an optional step, such as {@code 17}, {@code 17.0} or {@code 17_3.batch}.
+ * Holds a job's id with an optional step, such as {@code 17}, {@code 17.0} or {@code 17_3.batch}.
  *
- * @param step empty = the whole job
+ * @param step is empty if the id names the whole job
  */
 public record StepId(String job, String step) {
     private static final Pattern FORM = Pattern.compile("([0-9]+(?:_[0-9]+)?)\\.(?:0*([0-9]{1,10})|(batch))");
@@ -32,12 +32,12 @@ public record StepId(String job, String step) {
         return !step.isEmpty() && !step.equals("batch");
     }
 
-    /** Whether it names this step, or all of its job's. */
+    /** Returns whether it names this step, or all of its job's. */
     public boolean names(StepRow row) {
         return namesJobOf(row.job()) && (step.isEmpty() || step.equals(row.number()));
     }
 
-    /** A name or uid is taken to, since the job was found by it. */
+    /** Returns whether the id names this line's job. A name or uid is assumed to, since the job was found by it. */
     public boolean namesJobOf(JobRecord row) {
         String id = JobNumbers.unpadded(job).replaceFirst("^0+", "");
         return !id.matches("[0-9_]+")

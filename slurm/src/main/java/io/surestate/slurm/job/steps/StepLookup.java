@@ -41,14 +41,14 @@ public final class StepLookup {
         this.cluster = cluster;
     }
 
-    /** Call before any request. Inside a job, its own steps are read from its files, which are never behind. */
+    /** A command calls this before any request. Inside a job, its own steps are read from its files, which are never behind. */
     public static void prepare(CliContext context) {
         if (context.environment().containsKey("SURESTATE_HOSTFILE")) {
             context.caller().requireOwnProcess();
         }
     }
 
-    /** Those that run, of the jobs that these ids name, or without any of all jobs that pass the filters. */
+    /** Returns the running steps of the jobs that these ids name or, without any ids, of all jobs that pass the filters. */
     public List<StepRow> running(List<StepId> ids, SlurmOptions filters) {
         JobSelection selection = new JobSelection(cluster, filters);
         List<Job> jobs = ids.isEmpty()
@@ -61,7 +61,7 @@ public final class StepLookup {
                 .toList();
     }
 
-    /** The script and the recorded steps of a job's last run. Warns if it had more. */
+    /** Returns the script and the recorded steps of a job's last run. Warns if it had more. */
     public List<StepRow> of(JobRecord job) {
         if (job.state() == SlurmState.PENDING
                 || !job.run().isLast()
@@ -94,7 +94,7 @@ public final class StepLookup {
         return rows;
     }
 
-    /** By allocation. */
+    /** Returns the steps of the job's running tasks, by allocation. */
     private Map<String, JobSteps> live(GetJobResponse reply) {
         Map<String, JobSteps> steps = new HashMap<>();
         LiveUsages.of(session, reply)
@@ -114,7 +114,7 @@ public final class StepLookup {
                 .map(own -> new StepLogFile(own.state().resolve("..").normalize()).records());
     }
 
-    /** The jobs of srun and salloc have none. */
+    /** Returns whether the group runs a batch script. The jobs of srun and salloc have none. */
     private static boolean hasScript(TaskGroup group) {
         return BatchSupervisor.runs(group)
                 && !group.getCommandList().contains(InteractiveJob.SCRIPT)

@@ -45,7 +45,7 @@ public final class StepRequests {
                 id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
     }
 
-    /** For {@code scontrol update StepId=JOB[.STEP] TimeLimit=TIME}. */
+    /** Returns whether the settings are those of {@code scontrol update StepId=JOB[.STEP] TimeLimit=TIME}. */
     public static boolean isUpdate(List<String> settings) {
         return settings.stream().anyMatch(word -> word.toLowerCase(Locale.ROOT).startsWith("stepid="));
     }

@@ -15,13 +15,13 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * One line about a step.
+ * Describes one line about a step.
  *
  * @param isBatch whether it stands for the job's script
  * @param origin the node whose srun has started it
  */
 public record StepRow(JobRecord job, JobStep step, boolean isBatch, String origin) {
-    /** As {@code 17.0} or {@code 17_3.batch}. */
+    /** Returns the id, such as {@code 17.0} or {@code 17_3.batch}. */
     String id() {
         return job.id() + "." + number();
     }
@@ -53,7 +53,7 @@ public record StepRow(JobRecord job, JobStep step, boolean isBatch, String origi
         return signalled ? "0:" + (code - StepProtocol.SIGNAL_BASE) : code + ":0";
     }
 
-    /** The fields in which a step differs from its job, under the names of squeue, sacct and scontrol. */
+    /** Returns the fields in which a step differs from its job, under the names of squeue, sacct and scontrol. */
     public static Columns<StepRow> columns(ZoneId zone, LongSupplier now, boolean accounting) {
         Columns<StepRow> columns = new Columns<>();
         LongFunction<String> duration = accounting ? SlurmText::duration : SlurmText::shortDuration;
