@@ -20,10 +20,8 @@ import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
@@ -47,7 +45,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--user-fair-share",
             arity = "1",
-            
             paramLabel = "true|false",
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
     private Optional<Truth> userFairShare = Optional.empty();
@@ -55,7 +52,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--strict-slurm",
             arity = "1",
-            
             paramLabel = "true|false",
             description =
                     "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
@@ -64,7 +60,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--limit-external-schedulers",
             arity = "1",
-            
             paramLabel = "true|false",
             description =
                     "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
@@ -123,10 +118,10 @@ public final class QueueSettingsCommand extends ClusterCommand {
     }
 
     /** For a Boolean, picocli would read an empty value, as of an unset shell variable, as false. */
-private enum Truth {
-TRUE,
-FALSE
-}
+    private enum Truth {
+        TRUE,
+        FALSE
+    }
 
     private static long millis(String option, String text) {
         long millis = Durations.of(option, text).toMillis();
