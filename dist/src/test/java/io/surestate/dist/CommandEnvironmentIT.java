@@ -25,7 +25,7 @@ class CommandEnvironmentIT {
 
     @BeforeAll
     void startCluster(@TempDir Path temporary) throws IOException {
-        host = new CommandHost(temporary);
+        host = CommandHost.withCluster(temporary);
     }
 
     @AfterAll

@@ -3,27 +3,37 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A copy of the installation with a local cluster, and a Java that notes each of its starts. */
+/** A host has a copy of the installation, and a Java that notes each of its starts. */
 final class CommandHost implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(Long.getLong("surestate.patienceSeconds", 300));
 
     final Path directory;
     final Shell shell;
-    private final Shell.Running dev;
+
+    /** Commands look for their server at this port. */
+    final int port = ServerPorts.take();
+
+    private final List<Shell.Running> daemons = new ArrayList<>();
+
+    /** Starts a local cluster too. */
+    static CommandHost withCluster(Path temporary) throws IOException {
+        CommandHost host = new CommandHost(temporary);
+        host.startDaemon("ssctl dev --port " + host.port + " --data-dir dev", "is ready");
+        return host;
+    }
 
     CommandHost(Path temporary) throws IOException {
         directory = temporary.toRealPath();
-        int port = FreePorts.take(1).get(0);
         Files.createDirectories(directory.resolve("jdk/bin"));
         Files.copy(Path.of(System.getProperty("java.home"), "release"), directory.resolve("jdk/release"));
         Path java = Files.writeString(
@@ -55,8 +65,27 @@ final class CommandHost implements AutoCloseable {
                 printf '#!/bin/sh\\necho "$@" >%2$s/archived\\n' >home/bin/make-archives
                 touch jvms; chmod 666 jvms; chmod 755 . jdk/bin/java
                 """.formatted(Shell.source().resolve("dist/target/surestate").toAbsolutePath(), directory));
-        dev = shell.start("ssctl dev --port " + port + " --data-dir dev");
-        await().atMost(SOON).until(() -> dev.text().contains("is ready"));
+    }
+
+    /** Starts a program that runs until the host is closed, and waits until it has printed these words. */
+    Shell.Running startDaemon(String command, String ready) {
+        Shell.Running daemon = shell.start(command);
+        daemons.add(daemon);
+        await().atMost(SOON)
+                .until(() -> daemon.text().contains(ready) || !daemon.process().isAlive());
+        assertThat(daemon.text()).as(command).contains(ready);
+        return daemon;
+    }
+
+    /** Returns the words that run a command under another account. */
+    static String setpriv(int uid) {
+        return "setpriv --reuid %1$d --regid %1$d --clear-groups".formatted(uid);
+    }
+
+    /** Returns the command that runs a script in the account's private directory, whose name is the uid. */
+    static String as(int uid, String script) {
+        return "env -C %1$d HOME=$PWD/%1$d XDG_RUNTIME_DIR=$PWD/%1$d %2$s %3$s"
+                .formatted(uid, setpriv(uid), Shell.bash(script));
     }
 
     /** Leaves out what only a slow machine prints. */
@@ -81,7 +110,7 @@ final class CommandHost implements AutoCloseable {
         }
     }
 
-    /** How many commands have run in a JVM of their own. */
+    /** Counts the commands that have run in a JVM of their own. */
     long jvms() {
         return starts("SsctlMain");
     }
@@ -98,7 +127,15 @@ final class CommandHost implements AutoCloseable {
         return result;
     }
 
-    /** Those whose sockets are below the directory. */
+    /** Runs a script that may start no JVM at all, not even a resident process. */
+    Shell.Result servedByService(String script) {
+        long before = residentStarts();
+        Shell.Result result = served(script);
+        assertThat(residentStarts()).as(script).isEqualTo(before);
+        return result;
+    }
+
+    /** Returns the resident processes whose sockets are below the directory. */
     List<ProcessHandle> residents() {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info().commandLine().orElse("").contains("ResidentMain " + directory))
@@ -113,7 +150,14 @@ final class CommandHost implements AutoCloseable {
     @Override
     public void close() {
         stopResidents();
-        run("kill -INT " + dev.process().pid());
-        dev.process().onExit().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
+        for (Shell.Running daemon : daemons) {
+            if (daemon.process().isAlive()) {
+                run("kill -INT " + daemon.process().pid());
+            }
+            daemon.process()
+                    .onExit()
+                    .orTimeout(SOON.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        }
     }
 }

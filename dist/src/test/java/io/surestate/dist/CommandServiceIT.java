@@ -1,6 +1,8 @@
 package io.surestate.dist;
 
 import static io.surestate.dist.CommandHost.SOON;
+import static io.surestate.dist.CommandHost.as;
+import static io.surestate.dist.CommandHost.setpriv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command service under an account of its own, with two users. Needs root. */
+/** The command service runs under an account of its own, and has two users. The tests need root. */
 @Tag("packaging")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommandServiceIT {
@@ -33,15 +35,15 @@ class CommandServiceIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can use other accounts");
-        host = new CommandHost(temporary);
+        host = CommandHost.withCluster(temporary);
         host.succeed("install -d -o %d service; for id in %d %d; do install -d -m 700 -o $id $id; done"
                 .formatted(SERVICE, ALICE, BOB));
         startService();
     }
 
     private void startService() {
-        service = host.shell.start(setpriv(SERVICE) + " surestate-commands --socket $SSCTL_COMMANDS_SOCKET");
-        await().atMost(SOON).until(() -> service.text().contains("listening"));
+        service =
+                host.startDaemon(setpriv(SERVICE) + " surestate-commands --socket $SSCTL_COMMANDS_SOCKET", "listening");
     }
 
     private void stopService() {
@@ -52,27 +54,12 @@ class CommandServiceIT {
     @AfterAll
     void stopAll() {
         if (host != null) {
-            service.process().destroyForcibly();
             host.close();
         }
     }
 
-    private static String setpriv(int uid) {
-        return "setpriv --reuid %1$d --regid %1$d --clear-groups".formatted(uid);
-    }
-
-    /** Runs a script in the account's private directory. */
-    private static String as(int uid, String script) {
-        return "env -C %1$d HOME=$PWD/%1$d XDG_RUNTIME_DIR=$PWD/%1$d %2$s %3$s"
-                .formatted(uid, setpriv(uid), Shell.bash(script));
-    }
-
-    /** Runs a script that may start no JVM at all. */
     private String byService(String script) {
-        long before = host.residentStarts();
-        Shell.Result result = host.served(script);
-        assertThat(host.residentStarts()).as(script).isEqualTo(before);
-        return result.output();
+        return host.servedByService(script).output();
     }
 
     @Test
@@ -157,7 +144,7 @@ class CommandServiceIT {
 
     @Test
     void aSocketThatAnotherUserCouldHaveMadeGetsNoConnection() throws IOException {
-        // A mock that notes each caller.
+        // The mock notes each caller.
         Files.writeString(host.directory.resolve("mock.pl"), """
                 socket my $listener, 1, 1, 0; bind $listener, pack 'S Z108', 1, $ARGV[0] or die; listen $listener, 9;
                 chmod 0666, $ARGV[0]; $| = 1; print "listening\\n";

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +57,7 @@ class DevIT {
 
     @Test
     void aPoolOfSimulatedNodesGrowsForAJob() throws IOException, InterruptedException {
-        int port = FreePorts.take(1).get(0);
+        int port = ServerPorts.take();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = startDev(shell, "--port " + port + " --fake-nodes 20x8 --pool", "can start 20");
         Shell.Result ran =
@@ -70,7 +69,8 @@ class DevIT {
 
     @Test
     void eachRegionGetsThePool() throws IOException, InterruptedException {
-        int port = FreePorts.take(1).get(0);
+        // The second region begins ten ports later.
+        int port = ServerPorts.take(13);
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = startDev(shell, "--port " + port + " --regions 2 --fake-nodes 2x8 --pool", "can start 2");
         Shell.Result ran = shell.run(
@@ -81,7 +81,7 @@ class DevIT {
 
     @Test
     void keepsItsStateOverARestartAndStopsCleanly() throws IOException, InterruptedException {
-        int port = FreePorts.take(1).get(0);
+        int port = ServerPorts.take();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         String arguments = "--port " + port + " --data-dir " + directory.resolve("dev");
 
@@ -102,7 +102,7 @@ class DevIT {
 
     @Test
     void theExampleSchedulerPlacesItsJob() throws IOException, InterruptedException {
-        int port = FreePorts.take(1).get(0);
+        int port = ServerPorts.take();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         assumeTrue(
                 shell.run("/usr/bin/python3 -c 'import grpc'", 60).exit() == 0,
@@ -127,7 +127,7 @@ class DevIT {
     void thePythonExampleRunsFromTheWheel() throws IOException, InterruptedException {
         Shell shell = new Shell(Map.of());
         assumeTrue(shell.run("python3 --version", 60).exit() == 0, "skipped: python3 is not installed");
-        Shell.Running dev = startDev(shell, "--port " + FreePorts.take(1).get(0), "Ctrl-C");
+        Shell.Running dev = startDev(shell, "--port " + ServerPorts.take(), "Ctrl-C");
         Matcher url = Pattern.compile("HTTP API +(\\S+)").matcher(dev.text());
         Matcher example = Pattern.compile("(?s)```python\n(.*?)```")
                 .matcher(Files.readString(Shell.source().resolve("docs/use/python.md")));

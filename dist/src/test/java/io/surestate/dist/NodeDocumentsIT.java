@@ -3,7 +3,6 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ class NodeDocumentsIT {
 
     @BeforeAll
     void startACluster() throws IOException {
-        int port = FreePorts.take(1).get(0);
+        int port = ServerPorts.take();
         Path installed = Shell.source()
                 .resolve("dist/target/surestate/bin")
                 .toAbsolutePath()

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Every command that the README shows works as it stands there. The quickstart has a test of its own; the test command is running. */
 class ReadmeIT {
     private static final String DEV = "./ssctl dev";
+    private static final long PATIENCE_SECONDS = CommandHost.SOON.toSeconds();
 
     @Test
     void everyCommandOfTheReadmeWorks() throws InterruptedException {
@@ -26,13 +27,14 @@ class ReadmeIT {
                             dev.text().contains("is ready") || !dev.process().isAlive());
             assertThat(dev.text()).contains("is ready");
             for (String command : commands.subList(3, commands.size())) {
-                Shell.Result result = shell.run(command, 60);
+                Shell.Result result = shell.run(command, PATIENCE_SECONDS);
                 assertThat(result.exit()).as(command + "\n" + result.output()).isZero();
                 assertThat(result.output()).as(command).isNotBlank();
             }
         } finally {
-            shell.run("kill -INT " + dev.process().pid(), 10);
-            assertThat(dev.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
+            shell.run("kill -INT " + dev.process().pid(), PATIENCE_SECONDS);
+            assertThat(dev.process().waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
         assertThat(dev.process().exitValue()).as(dev.text()).isZero();
     }
@@ -40,8 +42,12 @@ class ReadmeIT {
     @Test
     void completionIsAScriptThatTheShellTakes() {
         Shell shell = new Shell(Map.of());
-        assertThat(shell.run("bash -n <(./ssctl completion bash)", 60).exit()).isZero();
-        assertThat(shell.run("./ssctl completion zsh", 60).output()).contains("bashcompinit");
-        assertThat(shell.run("./ssctl completion fish", 60).output()).contains("complete -c ssctl");
+        assertThat(shell.run("bash -n <(./ssctl completion bash)", PATIENCE_SECONDS)
+                        .exit())
+                .isZero();
+        assertThat(shell.run("./ssctl completion zsh", PATIENCE_SECONDS).output())
+                .contains("bashcompinit");
+        assertThat(shell.run("./ssctl completion fish", PATIENCE_SECONDS).output())
+                .contains("complete -c ssctl");
     }
 }

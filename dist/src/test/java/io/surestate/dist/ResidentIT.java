@@ -3,7 +3,6 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -12,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +33,7 @@ class ResidentIT {
 
     @BeforeAll
     void startCluster(@TempDir Path temporary) throws IOException {
-        host = new CommandHost(temporary);
+        host = CommandHost.withCluster(temporary);
         directory = host.directory;
         shell = host.shell;
     }
@@ -124,12 +122,7 @@ class ResidentIT {
     @Test
     @Tag("packaging")
     void commandsShareAConnectionButNoCredentials() {
-        // The server listens on the next two ports too.
-        int port = Stream.generate(() -> FreePorts.take(3))
-                .filter(ports -> ports.get(2) == ports.get(0) + 2)
-                .findFirst()
-                .orElseThrow()
-                .get(0);
+        int port = ServerPorts.take();
         String init = "ssctl cluster init --no-agents --cluster-id tls --host n1=127.0.0.1:" + port + " --dir ";
         run(init + "tls; " + init
                 + "other; sed -i \"s|/var/lib|$PWD|\" tls/hosts/n1/surestated.yaml; cp tls/ca.pem ca.pem");

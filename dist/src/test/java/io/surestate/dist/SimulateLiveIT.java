@@ -3,7 +3,6 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ class SimulateLiveIT {
 
     @Test
     void answersFromARunningClusterAndLeavesItAsItIs() throws IOException, InterruptedException {
-        int port = FreePorts.take(1).get(0);
+        int port = ServerPorts.take();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = shell.start(
                 "./ssctl dev --port " + port + " --data-dir " + directory.resolve("dev") + " --fake-nodes 4x8");
