@@ -87,6 +87,8 @@
     <groups>none()</groups>
     <!-- The Debian packages, the RPMs and the tar archive are written only with -Ppackaging or -Plong, and in CI. -->
     <release.skip>true</release.skip>
+    <!-- So many classes of testkit run at a time. Long tests start frameworks and workflow tools, which need the cores themselves. -->
+    <testkit.forks>2</testkit.forks>
 
     <!-- Error Prone's checks for Android, AutoValue, Dagger, Flogger, Guice, Joda, JUnit 3 and 4, Mockito, Truth and other libraries that are not used here. They would take a quarter of its time. -->
     <lint.foreign>
@@ -635,8 +637,8 @@
         <!-- Tests need no annotations. -->
         <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
         <release.skip>false</release.skip>
-        <!-- These start whole clusters beside the tests of other modules. One that passes only the second time is listed as a flake. -->
-        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
+        <!-- These tests wait for leases and elections half of the time, so it takes four to keep two cores busy. -->
+        <testkit.forks>4</testkit.forks>
       </properties>
     </profile>
     <!-- Every test: mvn verify -Plong -->

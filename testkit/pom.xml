@@ -70,7 +70,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Tests of clusters mostly wait: for leases, elections and processes that start. Simulations, which compute, come first. -->
-          <forkCount>2</forkCount>
+          <forkCount>${testkit.forks}</forkCount>
           <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>

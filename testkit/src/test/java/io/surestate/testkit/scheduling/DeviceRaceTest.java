@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole race is a load generator of its own (bench); here it is short. */
-@Tag("safety")
 class DeviceRaceTest {
     private static final int CLIENTS = 32;
 
@@ -23,12 +22,14 @@ class DeviceRaceTest {
     private Path directory;
 
     @Test
+    @Tag("safety")
     @Timeout(180)
     void noDeviceIsHeldTwiceAtAnyRevisionWhileTheLeaderChanges() {
         race(8);
     }
 
     @Test
+    @Tag("replication")
     @Timeout(180)
     void noDeviceIsHeldTwiceInALongerRace() {
         race(25);
