@@ -1,0 +1,89 @@
+package io.surestate.dist.behavior;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/**
+ * Everyday command lines and job scripts do on this build what they did on each release. The cases and the corrections are in {@code
+ * src/test/resources/behavior}.
+ */
+@Tag("upgrades")
+class ReleasedBehaviorIT {
+    private static final Map<String, Recording> RELEASES = new HashMap<>();
+
+    private static Recording build;
+
+    @BeforeAll
+    static void runTheCases() throws IOException, InterruptedException {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root can make the namespaces");
+        assumeTrue(Files.exists(Path.of("/usr/bin/mpirun.openmpi")), "Open MPI is missing: run .ci/packages");
+        for (String version : Recorder.RELEASES) {
+            RELEASES.put(version, Recorder.ofRelease(version));
+        }
+        build = Recorder.ofThisBuild();
+    }
+
+    private static Corrections corrections() throws IOException {
+        return Corrections.parse(Files.readAllLines(Recorder.CASES.resolve("corrections.txt")));
+    }
+
+    @Test
+    void everyCaseSucceedsOrFailsAsItDeclares() {
+        assertThat(build.cases())
+                .hasSizeGreaterThan(200)
+                .allSatisfy((name, outcome) -> assertThat(outcome.isAsDeclared())
+                        .as("%s: %s", name, outcome)
+                        .isTrue());
+    }
+
+    @ParameterizedTest
+    @FieldSource("io.surestate.dist.behavior.Recorder#RELEASES")
+    void everyDifferenceFromAReleaseIsACorrection(String version) throws IOException {
+        List<String> problems =
+                corrections().problems(version, RELEASES.get(version).differences(build));
+
+        assertThat(problems)
+                .withFailMessage(
+                        "Restore the old result, or add each line to corrections.txt with the reason why that was wrong:%n%s",
+                        String.join("\n", problems))
+                .isEmpty();
+    }
+
+    @Test
+    void everyCorrectionIsOfAComparedRelease() throws IOException {
+        assertThat(corrections().entries())
+                .extracting(Corrections.Entry::release)
+                .isSubsetOf(Recorder.RELEASES);
+    }
+
+    /** Version 0.5.0 takes the place of this build, and has a known break in each of these cases. */
+    @Test
+    void theComparisonFindsTheBreaksOfARelease() throws IOException {
+        List<String> problems =
+                corrections().problems("0.4.0", RELEASES.get("0.4.0").differences(RELEASES.get("0.5.0")));
+
+        assertThat(String.join("\n", problems))
+                .contains(
+                        "cat mpi.out => exit code was 0, is 1",
+                        "cat unbuffered => output was a\\nb\\nc",
+                        "sbatch -W driver.sh => exit code was 0",
+                        "npu-0 => RANK_TABLE_FILE was",
+                        "service.yaml => exit code was 0, is 5",
+                        "scancel -w \"n[1-3]\" => exit code was 0, is 1",
+                        "before_the_server_listens ssctl get nodes -o name => exit code was 0, is 3",
+                        "SBATCH_MEM_PER_CPU=500M sbatch => output was wrap|500M",
+                        "grep ^of- => output was of-root\\n, is of-bob");
+    }
+}
