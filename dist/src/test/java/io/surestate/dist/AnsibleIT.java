@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Ansible playbook on three hosts with systemd. A fourth network namespace is the control machine. */
+/** The Ansible playbook runs on three hosts with systemd. A fourth network namespace is the control machine. */
 @Tag("packaging")
 class AnsibleIT {
     private static final Path SOURCE = Shell.source().toAbsolutePath().normalize();
@@ -134,7 +134,7 @@ class AnsibleIT {
         assumeTrue(Files.exists(TOOLS.resolve("systemd-node.sh")), "no tools to boot a systemd: " + TOOLS);
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can boot a systemd");
         assumeTrue(shell.run("ansible-playbook --version", 60).exit() == 0, "no Ansible here (Debian: ansible-core)");
-        // In place of SSH: its last two arguments are the host's address and the command.
+        // This script stands in for SSH. Its last two arguments are the host's address and the command.
         Files.writeString(
                 ssh, "#!/bin/bash\nhost=${@: -2:1}\nexec " + tool("exec ${host##*.} sh -c \"${@: -1}\"") + "\n");
         Files.writeString(directory.resolve("inventory.yaml"), groups + """
@@ -155,7 +155,7 @@ class AnsibleIT {
         hosts.forEach(host -> shell.run(tool("start " + host), 60));
     }
 
-    /** Those of the build, and the same with the next version. */
+    /** Makes the packages of the build, and the same with the next version. */
     private void makeDebianPackages() throws IOException {
         Files.writeString(directory.resolve("prepare.sh"), """
                 for name in common cli server agent; do

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands on a host without the command service, in the environments that users have. */
+/** Commands run on a host without the command service, in the environments that users have. */
 @Tag("packaging")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommandEnvironmentIT {

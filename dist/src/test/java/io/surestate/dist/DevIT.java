@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster in the foreground, stopped and started again as somebody at a terminal does. */
+/** A cluster runs in the foreground, and is stopped and started again as somebody at a terminal does. */
 @Tag("packaging")
 class DevIT {
     /** The first start after a build makes the class-data archives. */
@@ -30,7 +30,7 @@ class DevIT {
 
     private final List<Shell.Running> started = new ArrayList<>();
 
-    /** Where the test failed before: the server and the agent end with the command. */
+    /** Ends what a failed test has left running. The server and the agent end with the command. */
     @AfterEach
     void endAll() {
         for (Shell.Running dev : started) {

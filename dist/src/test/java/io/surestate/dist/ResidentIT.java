@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launcher, its Perl client and the resident process, against a local cluster. */
+/** The launcher, its Perl client and the resident process work against a local cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ResidentIT {
     private static final Duration SOON = CommandHost.SOON;

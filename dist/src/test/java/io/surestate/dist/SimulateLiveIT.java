@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Questions to a running cluster of simulated nodes, asked as somebody at a terminal does. */
+/** Somebody at a terminal asks questions about a running cluster of simulated nodes. */
 @Tag("packaging")
 class SimulateLiveIT {
     private static final Duration SOON = Duration.ofSeconds(60);

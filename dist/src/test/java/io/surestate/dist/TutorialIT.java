@@ -24,10 +24,10 @@ class TutorialIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int SECONDS_MAX = 120;
 
-    /** The commands that a reader repeats until they show what the page does. */
+    /** A reader repeats these commands until they show what the page does. */
     private static final Pattern READS = Pattern.compile("ssctl (get|job (events|logs)) .*");
 
-    /** What is the same in every run. SUSPECTED is not: it passes, and a busy machine may miss it. */
+    /** These words are the same in every run. SUSPECTED is not: it passes, and a busy machine may miss it. */
     private static final Pattern FACT = Pattern.compile("hello from rank \\d|(dev|node-\\d) READY"
             + "|train (submitted|is being cancelled)|Checkpoint: step N|worker/\\d 1 RUNNING \\S+"
             + "|NODE_LOST \\S+ \\S+|resumes from checkpoint step N|rank \\d of 2 on \\S+ starts at step N");

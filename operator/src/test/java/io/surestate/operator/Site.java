@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 
-/** A Kubernetes cluster of three nodes with the operator's chart installed. Its logs stay in {@code target/kubernetes}. */
+/** A site is a Kubernetes cluster of three nodes with the operator's chart installed. Its logs stay in {@code target/kubernetes}. */
 final class Site implements AutoCloseable {
     static final String NAMESPACE = "surestate";
     static final String CURRENT = "0.6.0";
@@ -151,7 +151,7 @@ final class Site implements AutoCloseable {
         return awaitReason(SurestateCluster.class, "main", condition, reason);
     }
 
-    /** A client with the admin token from the cluster's Secret. */
+    /** Returns a client with the admin token from the cluster's Secret. */
     ClusterClient admin(String cluster) throws IOException {
         Map<String, String> files = secret(cluster + "-admin");
         Path ca = Files.writeString(Files.createTempFile(HOME, "ca", ".pem"), files.get("ca.pem"));

@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A machine: its tasks and watchdog live as long as one boot, its agent may come and go meanwhile. Agent and watchdog can be frozen by
+ * Simulates a machine. Its tasks and watchdog live as long as one boot, its agent may come and go meanwhile. Agent and watchdog can be frozen by
  * themselves; a machine that is frozen whole is asleep, and its wake-up takes a moment in which what must die may still run. Not thread-safe.
  */
 final class SimNode {
     private static final long BOOT_MILLIS_FIRST = 10_000;
-    /** How long a machine that was asleep may take to kill what outlived its lease. */
+    /** A machine that was asleep may take this long to kill what outlived its lease. */
     private static final long WAKE_MILLIS = 2L * SimWatchdog.ROUND_MILLIS;
 
     private final String name;
@@ -252,7 +252,7 @@ final class SimNode {
         }
     }
 
-    /** Asleep, or just waking up: the one time at which what lost its lease may still be there. */
+    /** The machine is asleep or just waking up. Only then may what lost its lease still be there. */
     boolean drowsy() {
         return asleep || world.events().nowMillis() - awakeSinceMillis <= WAKE_MILLIS;
     }
@@ -272,12 +272,12 @@ final class SimNode {
         boot.ifPresent(now -> now.grantedUntilMillis = Math.max(now.grantedUntilMillis, untilMillis));
     }
 
-    /** By how much the end of the lease lies in the past; negative = still to come. */
+    /** Returns how far the end of the lease lies in the past. It is negative while the lease lasts. */
     long leaseOverMillis() {
         return boot.map(now -> bootMillis() - now.grantedUntilMillis).orElse(Long.MAX_VALUE);
     }
 
-    /** Time since this boot began, on a clock that does not start at 0. */
+    /** Returns the time since this boot began, on a clock that does not start at 0. */
     long bootMillis() {
         return clock.countedMillis(world.events().nowMillis() - boot.orElseThrow().sinceMillis) + BOOT_MILLIS_FIRST;
     }
@@ -298,7 +298,7 @@ final class SimNode {
         world.events().note("keeper-kill " + machine + " " + tasks.size());
     }
 
-    /** What really runs. */
+    /** Returns what really runs. */
     List<KnownTask> alive() {
         return boot.map(now -> now.driver.tasks().stream()
                         .filter(task -> !task.ended())
@@ -306,12 +306,12 @@ final class SimNode {
                 .orElse(List.of());
     }
 
-    /** Whether something runs that the end of the lease must have ended. */
+    /** Says whether something runs that the end of the lease must have ended. */
     boolean outlivesLease() {
         return alive().stream().anyMatch(task -> TaskStates.stopsAtLeaseEnd(task.desired()));
     }
 
-    /** For display who look for what went wrong. */
+    /** Describes the machine for the report of a failure. */
     String describe() {
         return machine
                 + boot.map(now -> " boot " + now.number + " at " + bootMillis() + " granted until "
