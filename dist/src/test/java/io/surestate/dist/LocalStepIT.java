@@ -98,6 +98,7 @@ class LocalStepIT {
         srun --mpi=none ./wrapper ~ id=unset
         SLURM_STEP_ID=7 srun ./wrapper ~ id=unset
         srun env A=b sh ./program ~ id=0
+        srun ./wrapper /proc/self/mem ~ id=unset
         SLURM_SURESTATE_STRICT=1 srun ./wrapper ~ id=0
         srun -u sh -c "test -t 1 || echo pipe" ~ pipe
         SLURM_SURESTATE_STRICT=1 srun -u sh -c "test -t 1 && echo terminal" ~ terminal

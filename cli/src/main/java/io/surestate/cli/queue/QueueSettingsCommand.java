@@ -20,8 +20,10 @@ import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
@@ -45,6 +47,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--user-fair-share",
             arity = "1",
+            converter = TruthConverter.class,
             paramLabel = "true|false",
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
     private Optional<Truth> userFairShare = Optional.empty();
@@ -52,6 +55,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--strict-slurm",
             arity = "1",
+            converter = TruthConverter.class,
             paramLabel = "true|false",
             description =
                     "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
@@ -60,6 +64,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--limit-external-schedulers",
             arity = "1",
+            converter = TruthConverter.class,
             paramLabel = "true|false",
             description =
                     "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
@@ -118,9 +123,19 @@ public final class QueueSettingsCommand extends ClusterCommand {
     }
 
     /** For a Boolean, picocli would read an empty value, as of an unset shell variable, as false. */
-    private enum Truth {
+    enum Truth {
         TRUE,
         FALSE
+    }
+
+    static final class TruthConverter implements ITypeConverter<Truth> {
+        @Override
+        public Truth convert(String text) {
+            if (!text.matches("(?i)true|false")) {
+                throw new TypeConversionException(Names.shown(text) + " (expected: true or false)");
+            }
+            return Boolean.parseBoolean(text) ? Truth.TRUE : Truth.FALSE;
+        }
     }
 
     private static long millis(String option, String text) {

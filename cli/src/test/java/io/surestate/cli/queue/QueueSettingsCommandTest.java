@@ -14,6 +14,6 @@ class QueueSettingsCommandTest {
         CommandRun run = CommandRun.of(Map.of(), "", "cluster", "queue", option, "");
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains(option, "TRUE, FALSE");
+        assertThat(run.err()).contains(option, "true or false");
     }
 }

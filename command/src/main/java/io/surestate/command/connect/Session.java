@@ -81,8 +81,10 @@ public final class Session implements AutoCloseable {
         hooks.caller()
                 .beforeCall(!READING.matcher(String.valueOf(method.getBareMethodName()))
                         .matches());
-        if (!called.getAndSet(true)) {
+        // If the hook throws, it fails the next call too.
+        if (!called.get()) {
             hooks.onFirstCall().run();
+            called.set(true);
         }
         return client;
     }

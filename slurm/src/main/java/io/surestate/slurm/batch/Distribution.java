@@ -1,6 +1,7 @@
 package io.surestate.slurm.batch;
 
 import io.surestate.api.Names;
+import io.surestate.command.FileStatus;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.SlurmOptions;
@@ -59,11 +60,12 @@ public record Distribution(String text, int planeSize) {
         Map<String, String> environment = submitter.environment();
         String file = environment.getOrDefault("SLURM_HOSTFILE", "");
         if (!file.isEmpty() && !options.has("nodelist") && !options.has("nodefile")) {
-            if (submitter.caller().status(submitter.directory().resolve(file)).isPresent()) {
-                options.put("nodelist", file.contains("/") ? file : "./" + file, "SLURM_HOSTFILE: ");
+            String path = file.contains("/") ? file : "./" + file;
+            if (namesHosts(path, submitter)) {
+                options.put("nodelist", path, "SLURM_HOSTFILE: ");
                 options.put(OPTION, ARBITRARY);
             } else {
-                submitter.warn("ignored: " + Names.message("SLURM_HOSTFILE", file, "a file that exists"));
+                submitter.warn("ignored: " + Names.message("SLURM_HOSTFILE", file, "a file of host names"));
             }
         }
         String size = environment.get("SLURM_DIST_PLANESIZE");
@@ -76,6 +78,17 @@ public record Distribution(String text, int planeSize) {
                             hosts -> options.put("nodelist", hosts, HOSTS_VARIABLE + ": "),
                             () -> options.put(OPTION, "block"));
         }
+    }
+
+    private static boolean namesHosts(String path, Submitter submitter) {
+        SlurmOptions file = new SlurmOptions().readingFilesOf(submitter.caller());
+        file.put("nodelist", path, "SLURM_HOSTFILE: ");
+        return submitter
+                        .caller()
+                        .status(submitter.directory().resolve(path))
+                        .filter(FileStatus::isRegularFile)
+                        .isPresent()
+                && !file.hosts("nodelist").isEmpty();
     }
 
     /** Returns whether {@code --nodelist} names the node of each rank. */

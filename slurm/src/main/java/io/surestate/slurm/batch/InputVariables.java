@@ -91,7 +91,8 @@ public final class InputVariables {
         Map<String, String> values = new LinkedHashMap<>();
         names.forEach((variable, name) -> {
             String value = environment.get(variable);
-            if (value == null) {
+            // An empty size must not replace one of the sizes that it excludes.
+            if (value == null || (value.isEmpty() && name.matches("mem(-per-.*)?"))) {
                 return;
             }
             boolean on = value.matches("(?i)|yes|true|0*[1-9][0-9]*");

@@ -35,6 +35,9 @@ final class OptionValues {
                     .ifPresent(value -> options.refuse(choice.option(), choice.expected()));
         }
         options.get("open-mode", SbatchOptions::appends);
+        if (Distribution.of(options).isArbitrary() && options.hosts("nodelist").isEmpty()) {
+            options.refuse("nodelist", "a host for each task, since the distribution is arbitrary");
+        }
         options.get("propagate", PropagatedLimits::names);
     }
 }

@@ -24,7 +24,7 @@ record CommandFiles(List<Path> path, Path directory) {
     }
 
     /** Returns whether a word of the command, its program or a file among its first arguments contains this text. */
-    boolean mention(List<String> command, String text) throws IOException {
+    boolean mention(List<String> command, String text) {
         if (command.stream().anyMatch(word -> word.contains(text))
                 || programHead(command).contains(text)) {
             return true;
@@ -41,12 +41,12 @@ record CommandFiles(List<Path> path, Path directory) {
     }
 
     /** Returns the start of the command's program, which has the names of its libraries. */
-    String programHead(List<String> command) throws IOException {
+    String programHead(List<String> command) {
         return head(command.stream().findFirst().flatMap(this::find), StepProtocol.PROGRAM_BYTES_SEARCHED);
     }
 
     /** Returns the start of a script, which is not looked for on {@code PATH}. */
-    String scriptHead(String name) throws IOException {
+    String scriptHead(String name) {
         return head(file(directory, name), StepProtocol.PROGRAM_BYTES_SEARCHED);
     }
 
@@ -64,12 +64,15 @@ record CommandFiles(List<Path> path, Path directory) {
         }
     }
 
-    private static String head(Optional<Path> file, int bytes) throws IOException {
-        if (file.filter(Files::isReadable).isEmpty()) {
+    /** A file that cannot be read says nothing about the command. Its task reports that, if it matters. */
+    private static String head(Optional<Path> file, int bytes) {
+        if (file.isEmpty()) {
             return "";
         }
-        try (InputStream in = Files.newInputStream(file.orElseThrow())) {
+        try (InputStream in = Files.newInputStream(file.get())) {
             return new String(in.readNBytes(bytes), StandardCharsets.ISO_8859_1);
+        } catch (IOException unreadable) {
+            return "";
         }
     }
 }

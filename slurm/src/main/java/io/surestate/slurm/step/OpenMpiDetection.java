@@ -96,7 +96,7 @@ final class OpenMpiDetection {
     }
 
     /** Returns whether the program is linked against Open MPI or imports mpi4py. */
-    boolean mayBeUsedBy(List<String> command) throws IOException {
+    boolean mayBeUsedBy(List<String> command) {
         String head = files.programHead(command);
         return namesOpenMpi(head) || usesMpi4py(head, command);
     }
@@ -109,12 +109,12 @@ final class OpenMpiDetection {
         return head.startsWith("ELF", 1);
     }
 
-    private boolean usesMpi4py(String head, List<String> command) throws IOException {
+    private boolean usesMpi4py(String head, List<String> command) {
         return (!isBinary(head) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
     }
 
     /** Returns whether Python is given a script, a module or a command that uses mpi4py. */
-    private boolean runsMpi4py(List<String> command) throws IOException {
+    private boolean runsMpi4py(List<String> command) {
         Optional<String> source = command.stream()
                 .dropWhile(word -> !word.matches("(.*/)?python[0-9.]*"))
                 .skip(1)

@@ -17,7 +17,6 @@ import io.surestate.slurm.batch.SingletonGuard;
 import io.surestate.slurm.batch.TaskCounts;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -215,14 +214,9 @@ final class StepPlan {
             return true;
         }
         CommandFiles files = CommandFiles.of(job.variable("PATH"), directory());
-        try {
-            // Open MPI behind a wrapper is not recognized, so by default only a command that names the variable gets
-            // it.
-            return (job.mode().setsStepIdUnasked() || files.mention(part.command(), "SLURM_STEP_ID"))
-                    && !new OpenMpiDetection(files).mayBeUsedBy(part.command());
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        // Open MPI behind a wrapper is not recognized, so by default only a command that names the variable gets it.
+        return (job.mode().setsStepIdUnasked() || files.mention(part.command(), "SLURM_STEP_ID"))
+                && !new OpenMpiDetection(files).mayBeUsedBy(part.command());
     }
 
     private void addRank(List<String> fields, int node, int local) {

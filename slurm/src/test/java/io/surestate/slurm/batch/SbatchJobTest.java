@@ -317,11 +317,24 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(warnings).containsExactly("--mem is ignored, because --mem-per-cpu excludes it");
     }
 
-    @Test
-    void aHostFileThatIsAbsentIsIgnored() {
-        environment.put("SLURM_HOSTFILE", "/absent/hosts");
+    @ParameterizedTest
+    @ValueSource(strings = {"absent", "empty", "."})
+    void aHostFileWithoutHostsIsIgnored(String name, @TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("empty"), "# none\r\n\r\n");
+        environment.put("SLURM_HOSTFILE", directory + "/" + name);
         translate("");
-        assertThat(warnings).singleElement().asString().contains("ignored: SLURM_HOSTFILE", "/absent/hosts");
+        assertThat(warnings).singleElement().asString().contains("ignored: SLURM_HOSTFILE");
+    }
+
+    @Test
+    void anArbitraryDistributionNeedsHosts() {
+        assertThatThrownBy(() -> translate("#SBATCH -m arbitrary -w ''")).hasMessageContaining("a host for each task");
+    }
+
+    @Test
+    void anEmptyVariableReplacesNoOtherSize() {
+        environment.putAll(Map.of("SBATCH_MEM_PER_NODE", "300M", "SBATCH_MEM_PER_CPU", ""));
+        assertThat(translate("").getGroups(0).getResources().getMemoryBytes()).isEqualTo(300L << 20);
     }
 
     @Test

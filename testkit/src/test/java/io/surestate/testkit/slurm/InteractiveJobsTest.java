@@ -23,6 +23,12 @@ class InteractiveJobsTest extends TwoNodeSlurm {
     }
 
     @Test
+    void sallocHasExportedBashFunctions() throws Exception {
+        assertThat(run("env 'SLURM_BASH_FUNC_module=() { echo loaded; }' salloc -Q bash -c module </dev/null"))
+                .containsExactly("loaded");
+    }
+
+    @Test
     void sallocRunsStepsAndTerminalsAndHasItsCommandsResult() throws Exception {
         UserShell.script(project.resolve("work"), """
                 srun printenv SURESTATE_NODE | sort | xargs

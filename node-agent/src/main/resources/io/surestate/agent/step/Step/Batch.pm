@@ -14,8 +14,8 @@ use Step::Gpus qw(number_gpus);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE decode_variables expand_file_name scripts_directory state_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
-use Step::Protocol qw(ALLOCATION_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID SRUN_JOB_VARIABLE
-    STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM WATCH_VARIABLE);
+use Step::Protocol qw(ALLOCATION_FILE HOST_FILE INTERACTIVE_PROGRAM NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
+    SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM WATCH_VARIABLE);
 use Step::SlurmMode ();
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
@@ -82,9 +82,10 @@ sub describe_components {
 }
 
 sub prepare_environment {
+    my ($script) = @_;
     delete @ENV{ split /,/, $option{unset} // '' };
-    # The shell of srun's own job would drop them, so its step decodes them.
-    decode_variables() if !$ENV{ +SRUN_JOB_VARIABLE };
+    # The shell of srun's own job would drop them, so its step decodes them. So does the command of an interactive job.
+    decode_variables() if !$ENV{ +SRUN_JOB_VARIABLE } && $script ne "#!/bin/sh\nexec " . INTERACTIVE_PROGRAM . " hold\n";
     delete $ENV{SLURM_RESTART_COUNT} if Step::SlurmMode::unsets_first_restart_count() && !$ENV{SLURM_RESTART_COUNT};
     number_gpus();
     # These are resolved now, because the script may load modules that change PATH and JAVA_HOME.
@@ -147,7 +148,7 @@ sub hold_node {
 # Returns the script's wait status.
 sub run_script {
     my (@words) = @_;
-    prepare_environment();
+    prepare_environment($words[0]);
     describe_components() if defined $option{component};
     my @command = script_command(@words);
     my $script = fork // die "sbatch: fork: $!\n";

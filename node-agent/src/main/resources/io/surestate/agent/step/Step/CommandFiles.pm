@@ -6,7 +6,7 @@ use Step::Protocol qw(COMMAND_WORDS_SEARCHED PROGRAM_BYTES_SEARCHED SCRIPT_BYTES
 
 sub head {
     my ($path, $bytes) = @_;
-    return if !defined $path || $path =~ /\n/ || !-f $path;
+    return if !defined $path;
     open my $in, '<:raw', $path or return;
     sysread($in, my $head, $bytes);
     close $in;
@@ -15,7 +15,8 @@ sub head {
 
 sub find {
     my ($word) = @_;
-    return if $word =~ /\n/;
+    # Perl would warn of such a name if no file has it.
+    return if $word =~ /\n\z/;
     return (grep { -f } ($word =~ m{/} ? () : map { "$_/$word" } split /:/, $ENV{PATH} // ''), $word)[0];
 }
 

@@ -8,7 +8,7 @@ use warnings;
 use Cwd qw(getcwd);
 use Fcntl qw(LOCK_EX);
 use Step::Files qw(encode_fields read_fields write_file);
-use Step::Job qw(state_directory);
+use Step::Job qw(decode_variables state_directory);
 use Step::Process qw(HUNG_UP exec_failure_code exit_code_of pause);
 
 # The job waits so long for a client that has not entered yet, and for one whose command is gone.
@@ -56,6 +56,7 @@ sub enter {
     publish('entered');
     my ($directory, $mask, %variables) = fields('environment');
     %ENV = (%variables, -t STDIN ? (TERM => $ENV{TERM} // 'dumb') : ());
+    decode_variables();
     chdir $directory;
     umask $mask;
     no warnings 'exec';
