@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * Decides where Slurm's commands follow Slurm, and where they keep Surestate's released default. Each row of the table "Strict
- * mode" in the manual has one method, in the table's order, and no other code asks which mode is set. {@code Step::SlurmMode} has
- * the rows that the agent's Perl programs need, under the same names.
+ * mode" in the manual has a method, in the table's order, and no other code asks which mode is set. The method is here, or in
+ * {@code Step::SlurmMode} if the agent's Perl programs need it, or under the same name in both.
  */
 public enum SlurmMode {
     DEFAULT,
