@@ -1,5 +1,6 @@
 package io.surestate.agent.progress;
 
+import com.google.common.collect.Comparators;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.progress.Member.Transfers;
 import java.util.HashMap;
@@ -20,7 +21,13 @@ final class PipeSigns {
 
     private Map<ProcessId, Transfers> counted = Map.of();
 
-    /** What happened since the call before. */
+    /** These pipes were written, and no reader has been seen to read since. */
+    private final Set<String> unread = new HashSet<>();
+
+    /** The last call saw these reads without a write, because the two ends are not sampled at the same instant. */
+    private Map<String, Flow> earlyReads = Map.of();
+
+    /** This says what has happened since the call before. The later constant outweighs the earlier. */
     enum Flow {
         NONE,
         /** Each reader wrote as much as it read, as {@code tee} does. So the output can be judged where it arrives. */
@@ -31,22 +38,35 @@ final class PipeSigns {
 
     Flow flow(List<Member> working) {
         Map<ProcessId, Transfers> counters = new HashMap<>();
-        Set<String> written = new HashSet<>();
+        Set<String> open = new HashSet<>();
+        Map<String, Flow> reads = new HashMap<>();
         for (Member member : working) {
             counters.put(member.id(), member.ownTransfers());
-            if (added(member, counters).written() > 0) {
-                outputs(member).forEach(written::add);
-            }
-        }
-        Flow flow = Flow.NONE;
-        for (Member member : written.isEmpty() ? List.<Member>of() : working) {
             Transfers added = added(member, counters);
-            if (flow != Flow.HELD_BACK && added.read() > 0 && inputs(member).anyMatch(written::contains)) {
-                flow = added.written() < added.read() ? Flow.HELD_BACK : Flow.PASSED_ON;
+            List<String> outputs = outputs(member).toList();
+            open.addAll(outputs);
+            if (added.written() > 0) {
+                unread.addAll(outputs);
+            }
+            if (added.read() > 0) {
+                Flow flow = added.written() < added.read() ? Flow.HELD_BACK : Flow.PASSED_ON;
+                inputs(member).forEach(pipe -> reads.merge(pipe, flow, Comparators::max));
             }
         }
         counted = counters;
-        return flow;
+        unread.retainAll(open);
+        return match(reads);
+    }
+
+    /** Pairs the reads of this call and of the one before with the writes that no read has followed. */
+    private Flow match(Map<String, Flow> reads) {
+        Map<String, Flow> matched = new HashMap<>(earlyReads);
+        matched.putAll(reads);
+        matched.keySet().retainAll(unread);
+        reads.keySet().removeAll(unread);
+        unread.removeAll(matched.keySet());
+        earlyReads = reads;
+        return matched.values().stream().reduce(Flow.NONE, Comparators::max);
     }
 
     private Transfers added(Member member, Map<ProcessId, Transfers> counters) {

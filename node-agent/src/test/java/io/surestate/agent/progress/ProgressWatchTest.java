@@ -222,13 +222,15 @@ class ProgressWatchTest {
         }
     }
 
+    /** A subshell answers the test, because the loop's own output would be redirected for a moment, which a scan could see. */
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
             value = {"'>log'; ''", "'>log'; ^step", "'| gzip >/dev/null'; ''", "'| tee log >/dev/null'; ^step"})
     void outputCountsWhereverAScriptSendsIt(String redirect, String pattern) throws IOException {
         open(-1, pattern);
-        Process script = start("exec 9>&1; (echo >&9; while read line; do echo $line; echo >&9; done) " + redirect);
+        Process script =
+                start("exec 9>&1; ( (echo >&9); while read line; do echo $line; (echo >&9); done) " + redirect);
         for (int round = 0; round < 4; round++) {
             var unused = after(12);
             step(script, "step " + round);
@@ -238,9 +240,24 @@ class ProgressWatchTest {
     }
 
     @Test
+    void outputCountsIfItsReaderTakesItOnlyAfterTheNextScan() throws IOException {
+        Path gate = directory.resolve("gate");
+        Process script =
+                start("exec 9>&1; mkfifo " + gate + "; ( (echo >&9); while read line; do echo $line; (echo >&9); done)"
+                        + " | (read open <" + gate + "; exec gzip >/dev/null)");
+        var unused = after(12);
+        step(script, "step");
+        assertThat(after(12)).hasSize(1);
+
+        Files.writeString(gate, "\n");
+
+        RealProcesses.await("progress", () -> after(1).isEmpty());
+    }
+
+    @Test
     void aRedirectedWarningIsNoProgressUnderAPattern() throws IOException {
         open(-1, "^step");
-        Process script = start("exec 9>&1 >log; echo >&9; while read line; do echo $line; echo >&9; done");
+        Process script = start("exec 9>&1 >log; (echo >&9); while read line; do echo $line; (echo >&9); done");
         for (int round = 0; round < 6; round++) {
             step(script, "still waiting");
             var unused = after(2);
