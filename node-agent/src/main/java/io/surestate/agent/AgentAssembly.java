@@ -139,7 +139,8 @@ final class AgentAssembly {
         ProcessDriver driver = new ProcessDriver(
                 settings,
                 scans,
-                new ProcessDriver.Workers(threads.files(), threads.images(), threads.housekeeping()),
+                new ProcessDriver.Workers(
+                        threads.files(), threads.images(), threads.housekeeping(), threads.commands()),
                 tasks -> usage.measured(progress.follow(tasks)),
                 Prestart.of(stages));
         TaskRunner runner = new TaskRunner(driver, stages);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param images launches tasks with images, which may have to be unpacked
  * @param housekeeping cleans up finished tasks
  * @param devices polls devices; as slow as the vendor's tool
- * @param commands that callers run within tasks, and pulls of images; as many threads as those need, which are bounded in number
+ * @param commands that callers run within tasks, pulls of images, and lookups of accounts; as many threads as those need, which are bounded in number
  */
 record AgentThreads(
         ScheduledExecutorService agent,

@@ -13,6 +13,7 @@ import io.surestate.agent.hooks.NodeHooks;
 import io.surestate.agent.hooks.PoolScripts;
 import io.surestate.agent.hooks.Repairs;
 import io.surestate.agent.host.Account;
+import io.surestate.agent.host.AccountLookups;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.launch.DriverSettings;
@@ -52,8 +53,11 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
         Path directory = agent.data("hooks");
         Map<String, String> environment =
                 config.equals(HooksConfig.NONE) ? Map.of() : publishAccounts(settings, agent.data("accounts"));
-        JobFacts facts =
-                new JobFacts(node, task -> account(settings, task).map(own -> own.withRequestedGroup(task.getGroup())));
+        JobFacts facts = new JobFacts(
+                node,
+                new AccountLookups<>(
+                        task -> account(settings, task).map(own -> own.withRequestedGroup(task.getGroup())),
+                        agent.threads().commands()));
         AttachStage attach = new AttachStage(new PoolScripts(
                 new HookHost(
                         nodeName,
@@ -128,6 +132,7 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
             settings.accounts().check(requested);
             return Account.find(settings.accounts().of(requested).orElse(System.getProperty("user.name")));
         } catch (IOException | IllegalArgumentException taskWillFail) {
+            LOG.warn("Hooks of job {} get no SLURM_JOB_USER: {}", task.getJobName(), taskWillFail.getMessage());
             return Optional.empty();
         }
     }

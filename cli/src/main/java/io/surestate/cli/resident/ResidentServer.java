@@ -1,5 +1,6 @@
 package io.surestate.cli.resident;
 
+import io.surestate.daemon.PeerUid;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -14,12 +15,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import jdk.net.ExtendedSocketOptions;
 
 /** Accepts clients until its lifetime is over, or its socket, its program, Java or the time zone has been replaced. */
 final class ResidentServer implements AutoCloseable {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int BACKLOG = 4_096;
+    private static final long OWNER = -1;
 
     private final ServerSocketChannel listener;
     private final Selector selector = Selector.open();
@@ -95,8 +96,8 @@ final class ResidentServer implements AutoCloseable {
     private void admit(SocketChannel channel) {
         ClientConnection client = new ClientConnection(channel);
         try {
-            dispatcher.admit(
-                    channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user(), client);
+            // Only its owner can reach the socket of a resident process.
+            dispatcher.admit(host.shared() ? PeerUid.of(channel) : OWNER, client);
         } catch (IOException clientGone) {
             client.close();
         }

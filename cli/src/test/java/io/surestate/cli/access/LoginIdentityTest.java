@@ -18,6 +18,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests where a command without credentials gets its identity, and what it says of tokens. */
 class LoginIdentityTest {
@@ -44,6 +49,7 @@ class LoginIdentityTest {
     private final Map<String, String> environment = new HashMap<>();
     private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
     private Optional<MockLoginSocket> service = Optional.empty();
+    private CliContext.Pause pause = length -> {};
     private long uid = 2001;
     private TlsEcho cluster;
     private Path socket;
@@ -93,7 +99,7 @@ class LoginIdentityTest {
                         environment,
                         home,
                         now::get,
-                        length -> {},
+                        length -> pause.sleep(length),
                         Thread::new,
                         false,
                         () -> false,
@@ -167,6 +173,73 @@ class LoginIdentityTest {
         assertThat(malformed.err()).contains("without ca").doesNotContain("secret");
         assertThat(down.code()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(down.err()).contains(socket + " does not answer").doesNotContain("majority");
+    }
+
+    /** A service that stops leaves the file of its socket. */
+    private void interruptService() throws IOException {
+        stopService();
+        service = Optional.empty();
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(socket))
+                .close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCommandWaitsForAServiceThatRestarts(boolean inJob) throws IOException {
+        if (inJob) {
+            environment.putAll(Map.of(
+                    "SURESTATE_JOB_UID", "j1", "SSCTL_CA", cluster.ca().toString(), "SSCTL_SERVER", cluster.address()));
+        }
+        interruptService();
+        pause = length -> {
+            pass(length);
+            try {
+                if (service.isEmpty() && now.get().getEpochSecond() == 100) {
+                    Files.delete(socket);
+                    vouch("alice");
+                }
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        };
+
+        CommandRun waited = run("whoami");
+
+        assertThat(waited.out()).contains("alice");
+        assertThat(waited.err()).containsOnlyOnce("waiting up to 2m for the login service");
+    }
+
+    @Test
+    void theWaitEndsWithTheTimeoutAndNeverBeginsWithoutAServiceOrForASystemAccount() throws IOException {
+        pause = this::pass;
+        stopService();
+        assertThat(run("whoami").code()).isEqualTo(ExitCode.UNAVAILABLE);
+        interruptService();
+        uid = 0;
+        assertThat(run(
+                                "whoami",
+                                "--server",
+                                cluster.address(),
+                                "--ca",
+                                cluster.ca().toString())
+                        .out())
+                .contains("anonymous");
+        assertThat(now).hasValue(Instant.EPOCH);
+
+        uid = 2001;
+        CommandRun down = run("whoami");
+
+        assertThat(down.code()).isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(down.err()).contains(socket + " does not answer");
+        assertThat(now).hasValue(Instant.ofEpochSecond(120));
+    }
+
+    @Test
+    void aSlowNameServiceIsUnavailableAndNoRefusal() throws IOException {
+        answer("error=timed out\ntemporary=true\n");
+
+        assertThat(run("whoami").code()).isEqualTo(ExitCode.UNAVAILABLE);
     }
 
     @Test

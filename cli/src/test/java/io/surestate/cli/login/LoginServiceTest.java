@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.cli.setup.ClusterDirectory;
 import io.surestate.cli.setup.HostSpec;
+import io.surestate.daemon.Program;
 import io.surestate.daemon.login.LoginReplies;
 import io.surestate.daemon.login.LoginSocket;
 import io.surestate.daemon.login.UnixAccount;
@@ -18,17 +19,16 @@ import java.io.StringWriter;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -61,22 +61,18 @@ class LoginServiceTest {
 
     private LoginReplies replies() {
         return new LoginReplies(
-                List.of("a:1", "b:2"), tls, peer -> new UnixAccount(peer.getName(), groups), () -> now, lookups::add);
+                List.of("a:1", "b:2"), tls, uid -> new UnixAccount("user" + uid, groups), () -> now, lookups::add);
     }
 
     private LoginToken token(String reply) throws GeneralSecurityException {
         return LoginToken.verify(reply.replaceAll("(?s).*token=(\\S+).*", "$1"), tls.authorities());
     }
 
-    private static UserPrincipal named(String name) throws IOException {
-        return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(name);
-    }
-
     @Test
     @SuppressWarnings("try")
     void theSocketNamesItsPeerAndReplacesThatOfAnEarlierProcess() throws IOException, GeneralSecurityException {
         Path path = directory.resolve("run/socket");
-        LoginReplies.Directory anybody = peer -> new UnixAccount(peer.getName(), groups);
+        LoginReplies.Directory anybody = uid -> new UnixAccount("user" + uid, groups);
         LoginSocket.open(path, List.of("a:1"), tls, anybody).close();
 
         try (LoginSocket socket = LoginSocket.open(path, List.of("a:1", "b:2"), tls, anybody);
@@ -87,7 +83,7 @@ class LoginServiceTest {
             assertThatThrownBy(() -> LoginSocket.open(path, List.of("c:3"), tls, anybody))
                     .hasMessageContaining("another login service");
             assertThat(reply).startsWith("server=a:1,b:2\nca=").endsWith("refresh=60\n");
-            assertThat(token(reply).account()).isEqualTo(System.getProperty("user.name"));
+            assertThat(token(reply).account()).isEqualTo("user" + Files.getAttribute(directory, "unix:uid"));
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                     .isEqualTo("rw-rw-rw-");
         }
@@ -96,7 +92,7 @@ class LoginServiceTest {
     @Test
     void aNewGroupShowsWithinAMinute() throws GeneralSecurityException {
         LoginReplies replies = replies();
-        UserPrincipal alice = () -> "alice";
+        long alice = 2_001;
         CompletableFuture<String> first = replies.of(alice);
         lookups.remove().run();
         groups = List.of("vision", "speech");
@@ -111,32 +107,57 @@ class LoginServiceTest {
     @Test
     void anAccountWhoseLookupHangsTakesOneThreadAndABoundedNumberOfConnections() throws GeneralSecurityException {
         LoginReplies replies = replies();
-        UserPrincipal greedy = () -> "greedy";
+        long greedy = 2_001;
         List<CompletableFuture<String>> flood =
                 Stream.generate(() -> replies.of(greedy)).limit(600).toList();
 
         assertThat(flood.stream().filter(reply -> !reply.isDone())).hasSize(512);
         assertThat(flood.get(599).join()).startsWith("error=more than 512");
         lookups.remove();
-        CompletableFuture<String> other = replies.of(() -> "bob");
+        CompletableFuture<String> other = replies.of(2_002);
         lookups.remove().run();
-        assertThat(token(other.join()).account()).isEqualTo("bob");
+        assertThat(token(other.join()).account()).isEqualTo("user2002");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"root", "daemon", "nobody", "999"})
-    void nobodyVouchesForASystemAccount(String name) {
-        assertThatThrownBy(() -> UnixAccount.of(named(name))).hasMessageContaining("system account");
+    @ValueSource(longs = {0, 1, 65_534, 999})
+    void nobodyVouchesForASystemAccount(long uid) {
+        assertThatThrownBy(() -> UnixAccount.of(uid)).hasMessageContaining("system account");
     }
 
-    /** This also shows that the JDK gives away the uid as the code assumes. */
     @Test
     void aUidWithoutAnAccountIsRefused() throws IOException {
-        UserPrincipal unknown = named("1987654");
         assumeTrue(!Files.readString(Path.of("/etc/passwd")).contains("1987654"));
 
-        assertThat(unknown.hashCode()).isEqualTo(1_987_654);
-        assertThatThrownBy(() -> UnixAccount.of(unknown)).hasMessageContaining("account 1987654: not found");
+        assertThatThrownBy(() -> UnixAccount.of(1_987_654)).hasMessageContaining("account 1987654: not found");
+    }
+
+    /** Returns the reply that a name service of these two programs leads to. */
+    private String replyWith(String getent, String id, Duration limit) throws IOException {
+        for (Map.Entry<String, String> program :
+                Map.of("getent", getent, "id", id).entrySet()) {
+            Files.setPosixFilePermissions(
+                    Files.writeString(directory.resolve(program.getKey()), "#!/bin/sh\n" + program.getValue()),
+                    PosixFilePermissions.fromString("rwx------"));
+        }
+        Program.Bounds bounds = new Program.Bounds(directory + ":/usr/bin:/bin", limit, 1_024);
+        return new LoginReplies(List.of("a:1"), tls, uid -> UnixAccount.of(uid, bounds), () -> now, Runnable::run)
+                .of(2_001)
+                .join();
+    }
+
+    @Test
+    void aLookupThatTimesOutOrFailsIsNoUnknownAccount() throws IOException {
+        assertThat(replyWith("echo alice:x", "exec tail -f /dev/null", Duration.ofMillis(100)))
+                .contains("timed out", "\ntemporary=true\n");
+        assertThat(replyWith("echo alice:x", "echo broken >&2; exit 1", Duration.ofMinutes(1)))
+                .contains("failed: broken");
+    }
+
+    @Test
+    void aNameThatMeansAnotherUidIsRefused() throws IOException {
+        assertThat(replyWith("echo alice:x", "printf 2002", Duration.ofMinutes(1)))
+                .contains("its name alice means another account");
     }
 
     @ParameterizedTest

@@ -192,7 +192,7 @@ public final class Connection {
         Optional<TlsStore> certificates = reader.certificates(used);
         Optional<HostLogin> host = plaintext || oidc.isPresent() || used.hasIdentity()
                 ? Optional.empty()
-                : HostLogin.find(context, given, certificates, why -> loginFailure = Optional.of(why));
+                : HostLogin.find(context, given, certificates, limit, why -> loginFailure = Optional.of(why));
         if (host.isPresent()) {
             HostLogin login = host.get();
             return session(

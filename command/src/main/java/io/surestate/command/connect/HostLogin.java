@@ -6,6 +6,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -24,19 +25,25 @@ record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> toke
      *
      * @param servers are the servers that the settings name
      * @param ca is the certificate authority that the settings name
+     * @param limit is the time for which to wait for a service that is down
      * @param unexplained gets the failure of the first socket, which may explain a later refusal
      */
     static Optional<HostLogin> find(
-            CliContext context, Optional<List<Endpoint>> servers, Optional<TlsStore> ca, Consumer<String> unexplained) {
+            CliContext context,
+            Optional<List<Endpoint>> servers,
+            Optional<TlsStore> ca,
+            Duration limit,
+            Consumer<String> unexplained) {
         LoginClient socket = LoginClient.of(context);
         if (!socket.exists()) {
             return Optional.empty();
         }
+        boolean mayNeedNone = context.caller().account().isSystem() || (ca.isEmpty() && areLocalBeside(servers, ""));
         LoginAnswer answer;
         try {
-            answer = socket.ask(unexplained);
+            answer = mayNeedNone ? socket.ask(unexplained) : new LoginWait(context, limit).ask(socket, unexplained);
         } catch (IOException failed) {
-            if (context.caller().account().isSystem() || ca.isPresent() || areLocalBeside(servers, "")) {
+            if (mayNeedNone || ca.isPresent()) {
                 return Optional.empty();
             }
             throw failed instanceof LoginAnswer.Refusal

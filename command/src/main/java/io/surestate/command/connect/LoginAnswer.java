@@ -26,7 +26,8 @@ public record LoginAnswer(String servers, List<X509Certificate> authorities, Str
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> values.put(pair[0], pair[1]));
         if (values.containsKey("error")) {
-            throw new Refusal("says: " + values.get("error").replaceAll("\\p{Cc}", "?"));
+            String message = "says: " + values.get("error").replaceAll("\\p{Cc}", "?");
+            throw values.containsKey("temporary") ? new IOException(message) : new Refusal(message);
         }
         try {
             String ca = new String(Base64.getDecoder().decode(required(values, "ca")), StandardCharsets.ISO_8859_1);

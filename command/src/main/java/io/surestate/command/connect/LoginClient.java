@@ -2,6 +2,7 @@ package io.surestate.command.connect;
 
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -53,14 +54,34 @@ public record LoginClient(Caller caller, List<Path> paths) {
             return askAt(paths.get(0));
         } catch (IOException first) {
             passedOver.accept(String.valueOf(first.getMessage()));
-            for (Path next : paths.subList(1, paths.size())) {
-                try {
-                    return askAt(next);
-                } catch (IOException also) {
-                    first.addSuppressed(also);
-                }
+            return askAfter(first, 1);
+        }
+    }
+
+    /** Returns the first answer of the sockets after those that have been asked, or else throws the first failure. */
+    LoginAnswer askAfter(IOException first, int asked) throws IOException {
+        for (Path next : paths.subList(asked, paths.size())) {
+            try {
+                return askAt(next);
+            } catch (IOException also) {
+                first.addSuppressed(also);
             }
-            throw first;
+        }
+        throw first;
+    }
+
+    /** Returns whether one of the sockets behind a failure belongs to a service that is down. */
+    static boolean mayComeBack(IOException failure) {
+        return Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
+                .anyMatch(Down.class::isInstance);
+    }
+
+    /** Reports that the host has the service, but that it does not run now. */
+    private static final class Down extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Down(String message, IOException cause) {
+            super(message, cause);
         }
     }
 
@@ -69,11 +90,17 @@ public record LoginClient(Caller caller, List<Path> paths) {
         byte[] answer;
         try {
             answer = caller.readSocket(socket, ANSWER_BYTES_MAX, SILENCE_MAX);
+            if (answer.length == 0) {
+                throw new EOFException("it closed the connection");
+            }
         } catch (IOException down) {
-            throw new IOException(
-                    service + "does not answer: " + down.getMessage() + " (expected: a running "
-                            + (socket.equals(AGENT) ? "surestate-agent" : "surestate-login") + "; tell an operator)",
-                    down);
+            String message = service + "does not answer: " + down.getMessage() + " (expected: a running "
+                    + (socket.equals(AGENT) ? "surestate-agent" : "surestate-login") + "; tell an operator)";
+            // A service leaves its socket when it stops. Before its first start there is only its directory.
+            boolean isInstalled = caller.status(socket).isPresent()
+                    || (socket.startsWith(SERVICE_DIRECTORY)
+                            && caller.status(SERVICE_DIRECTORY).isPresent());
+            throw isInstalled ? new Down(message, down) : new IOException(message, down);
         }
         try {
             return LoginAnswer.parse(new String(answer, StandardCharsets.UTF_8));

@@ -6,7 +6,7 @@ import io.surestate.tls.LoginToken;
 import io.surestate.tls.Pem;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
-import java.nio.file.attribute.UserPrincipal;
+import java.io.InterruptedIOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,13 +30,16 @@ public final class LoginReplies {
     /** Connections of one account that wait for its lookup. */
     static final int WAITING_MAX = 512;
 
+    /** This line follows an error that says nothing about the account. */
+    private static final String TEMPORARY = "temporary=true\n";
+
     private static final Duration REFRESH = Duration.ofMinutes(1);
     private static final int ACCOUNTS_KEPT = 1_024;
 
     /** The name service. */
     public interface Directory {
-        /** May block. Throws with a message for the peer. */
-        UnixAccount find(UserPrincipal peer) throws IOException;
+        /** May block. Throws with a message for the peer, and an {@link InterruptedIOException} if it took too long. */
+        UnixAccount find(long uid) throws IOException;
     }
 
     private record Reply(String text, Instant made, Duration reuse) {}
@@ -46,7 +49,7 @@ public final class LoginReplies {
     private final Directory directory;
     private final InstantSource time;
     private final Executor lookups;
-    private final Map<UserPrincipal, CompletableFuture<Reply>> byAccount = new HashMap<>();
+    private final Map<Long, CompletableFuture<Reply>> byAccount = new HashMap<>();
 
     public LoginReplies(List<String> servers, TlsStore tls, Directory directory, InstantSource time, Executor lookups) {
         this.servers = List.copyOf(servers);
@@ -57,19 +60,20 @@ public final class LoginReplies {
     }
 
     /** Never blocks. */
-    public synchronized CompletableFuture<String> of(UserPrincipal peer) {
-        CompletableFuture<Reply> reply = byAccount.get(peer);
+    public synchronized CompletableFuture<String> of(long uid) {
+        CompletableFuture<Reply> reply = byAccount.get(uid);
         if (reply == null || isStale(reply)) {
             if (byAccount.size() >= ACCOUNTS_KEPT) {
                 byAccount.values().removeIf(this::isStale);
             }
-            reply = CompletableFuture.supplyAsync(() -> make(peer), lookups);
-            byAccount.put(peer, reply);
+            reply = CompletableFuture.supplyAsync(() -> make(uid), lookups);
+            byAccount.put(uid, reply);
         }
         return reply.getNumberOfDependents() < WAITING_MAX
                 ? reply.thenApply(Reply::text)
-                : CompletableFuture.completedFuture(error(
-                        "more than " + WAITING_MAX + " of your commands wait for the name service (expected: fewer)"));
+                : CompletableFuture.completedFuture(error("more than " + WAITING_MAX
+                                + " of your commands wait for the name service (expected: fewer)")
+                        + TEMPORARY);
     }
 
     private boolean isStale(CompletableFuture<Reply> reply) {
@@ -80,9 +84,9 @@ public final class LoginReplies {
         return age.isNegative() || age.compareTo(reply.join().reuse()) >= 0;
     }
 
-    private Reply make(UserPrincipal peer) {
+    private Reply make(long uid) {
         try {
-            UnixAccount account = directory.find(peer);
+            UnixAccount account = directory.find(uid);
             Instant now = time.instant();
             String token = LoginToken.issue(
                     account.name(),
@@ -96,6 +100,8 @@ public final class LoginReplies {
                             + REFRESH.toSeconds() + "\n",
                     now,
                     TOKEN_REUSE);
+        } catch (InterruptedIOException slow) {
+            return new Reply(error(String.valueOf(slow.getMessage())) + TEMPORARY, time.instant(), ERROR_REUSE);
         } catch (IOException | GeneralSecurityException refused) {
             return new Reply(error(String.valueOf(refused.getMessage())), time.instant(), ERROR_REUSE);
         }

@@ -2,6 +2,7 @@ package io.surestate.daemon.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.daemon.PeerUid;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -14,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +36,12 @@ import org.slf4j.LoggerFactory;
 public final class LoginSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LoginSocket.class);
     private static final int BACKLOG = 4_096;
-    /** Several, because the JDK asks the name service for the peer's name. */
-    private static final int ACCEPTORS = 4;
-
-    private static final int LOOKUPS = 8;
     private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ServerSocketChannel listener;
     private final FileChannel lock;
-    private final ExecutorService threads = Executors.newFixedThreadPool(ACCEPTORS + LOOKUPS, work -> {
+    /** One thread accepts, and each account whose lookup is under way has one, so that no account waits for another. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "surestate-login");
         thread.setDaemon(true);
         return thread;
@@ -69,22 +67,31 @@ public final class LoginSocket implements AutoCloseable {
         FileChannel lock = lock(path);
         LoginSocket socket = new LoginSocket(ServerSocketChannel.open(StandardProtocolFamily.UNIX), lock);
         try {
-            if (Files.exists(path)
-                    && Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                            .isOther()) {
-                Files.delete(path);
-            }
-            socket.listener.bind(UnixDomainSocketAddress.of(path), BACKLOG);
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
+            socket.bind(path);
         } catch (IOException unusable) {
             socket.close();
             throw unusable;
         }
         LoginReplies replies = new LoginReplies(servers, tls, directory, InstantSource.system(), socket.threads);
-        for (int i = 0; i < ACCEPTORS; i++) {
-            socket.threads.execute(() -> socket.accept(replies));
-        }
+        socket.threads.execute(() -> socket.accept(replies));
         return socket;
+    }
+
+    /** Replaces an earlier socket in one step, because a command that finds none does not wait. */
+    private void bind(Path path) throws IOException {
+        // This name is no longer than the socket's, which the kernel limits.
+        Path next = path.resolveSibling("~" + String.valueOf(path.getFileName()).substring(1));
+        for (Path earlier : List.of(path, next)) {
+            if (Files.exists(earlier, LinkOption.NOFOLLOW_LINKS)
+                    && !Files.readAttributes(earlier, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                            .isOther()) {
+                throw new IOException(earlier + " exists, and is no socket");
+            }
+        }
+        Files.deleteIfExists(next);
+        listener.bind(UnixDomainSocketAddress.of(next), BACKLOG);
+        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-rw-rw-"));
+        Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Keeps a second process from taking the socket of one that still serves it. */
@@ -119,8 +126,7 @@ public final class LoginSocket implements AutoCloseable {
 
     private static void serve(SocketChannel peer, LoginReplies replies) throws IOException {
         try {
-            var unused = replies.of(
-                            peer.getOption(ExtendedSocketOptions.SO_PEERCRED).user())
+            var unused = replies.of(PeerUid.of(peer))
                     .exceptionally(defect -> {
                         LOG.error("Login socket: no token made", defect);
                         return "error=internal error of the login service\n";

@@ -2,26 +2,34 @@ package io.surestate.agent.hooks;
 
 import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.host.Account;
+import io.surestate.agent.host.AccountLookups;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.daemon.Hook;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * What a prolog or epilog learns of its job, under Slurm's names too. Never the job's own variables: the hook has the agent's rights.
- * May block.
  *
- * @param accounts the account that a task runs as; empty = it has none here
+ * @param accounts finds the account that a task runs as, which is empty if it has none here
  */
-public record JobFacts(Supplier<NodeSpec> node, Function<DesiredTask, Optional<Account>> accounts) {
+public record JobFacts(Supplier<NodeSpec> node, AccountLookups<Optional<Account>> accounts) {
+
+    /** Begins work that needs a task's account once that is known, so that a slow name service holds no thread of the hooks. */
+    CompletableFuture<Hook.Result> withAccount(
+            DesiredTask task, Function<Optional<Account>, CompletableFuture<Hook.Result>> work) {
+        return accounts.of(task).exceptionally(taskWillFail -> Optional.empty()).thenCompose(work);
+    }
 
     /** @param tasks of one job; not empty */
     Map<String, ?> input(List<DesiredTask> tasks) {
@@ -40,7 +48,7 @@ public record JobFacts(Supplier<NodeSpec> node, Function<DesiredTask, Optional<A
         return Map.of("job", job, "devices", devices);
     }
 
-    Map<String, String> environment(String event, List<DesiredTask> tasks) {
+    Map<String, String> environment(String event, List<DesiredTask> tasks, Optional<Account> found) {
         DesiredTask first = tasks.get(0);
         TaskRef ref = first.getAllocation().getTask();
         GrantedDevices devices = devices(tasks);
@@ -62,7 +70,7 @@ public record JobFacts(Supplier<NodeSpec> node, Function<DesiredTask, Optional<A
         env.put("SLURM_JOBID", JobNumbers.of(ref.getJobUid()));
         env.put("SLURM_JOB_ACCOUNT", first.getTenant());
         env.put("SLURM_JOB_GPUS", ordinals);
-        accounts.apply(first).ifPresent(account -> {
+        found.ifPresent(account -> {
             env.put("SLURM_JOB_USER", account.name());
             env.put("SLURM_JOB_UID", Long.toString(account.uid()));
             env.put("SLURM_JOB_GID", Long.toString(account.gid()));

@@ -66,15 +66,21 @@ public record JobScripts(HookHost host, Optional<Hook> prolog, Optional<Hook> ep
 
     private CompletableFuture<Hook.Result> run(
             String id, List<DesiredTask> tasks, String event, Optional<Hook> hook, String before, byte[] content) {
-        return host.submit(() -> {
-            Path directory = host.directory(JOBS, plain(id));
-            note(directory.resolve(before), content);
-            Hook.Result result = hook.map(program -> program.run(
-                            host.call(event, id, directory, facts.input(tasks), facts.environment(event, tasks))))
-                    .orElse(Hook.Result.of(""));
-            note(directory.resolve(event), result.failure().getBytes(StandardCharsets.UTF_8));
-            return result;
-        });
+        return facts.withAccount(
+                tasks.get(0),
+                account -> host.submit(() -> {
+                    Path directory = host.directory(JOBS, plain(id));
+                    note(directory.resolve(before), content);
+                    Hook.Result result = hook.map(program -> program.run(host.call(
+                                    event,
+                                    id,
+                                    directory,
+                                    facts.input(tasks),
+                                    facts.environment(event, tasks, account))))
+                            .orElse(Hook.Result.of(""));
+                    note(directory.resolve(event), result.failure().getBytes(StandardCharsets.UTF_8));
+                    return result;
+                }));
     }
 
     /** Confines an id from the server to a single path element. */

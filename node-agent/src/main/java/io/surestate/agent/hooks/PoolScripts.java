@@ -2,6 +2,7 @@ package io.surestate.agent.hooks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.surestate.agent.host.Account;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.PooledAmount;
@@ -58,42 +59,47 @@ public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) 
 
     @Override
     public CompletableFuture<Hook.Result> attach(DesiredTask task, Map<FabricPoolType, JsonNode> answers) {
-        return host.submit(() -> {
-            if (hooks.isEmpty()) {
-                return Hook.Result.of("hooks.attach: not configured on this node");
-            }
-            journal().open(task);
-            for (PooledAmount amount : task.getAllocation().getPooledList()) {
-                journal().record(task, amount.getType(), JsonNodeFactory.instance.objectNode());
-                Hook.Result result = hooks.get().attach().run(call("attach", task, amount, Map.of()));
-                String failure =
-                        result.passed() ? AttachAnswers.problem(result.answer()).orElse("") : result.failure();
-                if (!failure.isEmpty()) {
-                    return Hook.Result.of("attach of pool " + amount.getPool() + ": " + failure);
-                }
-                journal().record(task, amount.getType(), result.answer());
-                answers.put(amount.getType(), result.answer());
-            }
-            return Hook.Result.of("");
-        });
+        return facts.withAccount(
+                task,
+                account -> host.submit(() -> {
+                    if (hooks.isEmpty()) {
+                        return Hook.Result.of("hooks.attach: not configured on this node");
+                    }
+                    journal().open(task);
+                    for (PooledAmount amount : task.getAllocation().getPooledList()) {
+                        journal().record(task, amount.getType(), JsonNodeFactory.instance.objectNode());
+                        Hook.Result result = hooks.get().attach().run(call("attach", task, account, amount, Map.of()));
+                        String failure = result.passed()
+                                ? AttachAnswers.problem(result.answer()).orElse("")
+                                : result.failure();
+                        if (!failure.isEmpty()) {
+                            return Hook.Result.of("attach of pool " + amount.getPool() + ": " + failure);
+                        }
+                        journal().record(task, amount.getType(), result.answer());
+                        answers.put(amount.getType(), result.answer());
+                    }
+                    return Hook.Result.of("");
+                }));
     }
 
     @Override
     public CompletableFuture<Hook.Result> detach(DesiredTask task) {
-        return host.submit(() -> {
-            List<PooledAmount> amounts = task.getAllocation().getPooledList();
-            String failure = "";
-            for (int i = amounts.size() - 1; i >= 0; i--) {
-                Hook.Result result = detach(task, amounts.get(i));
-                if (!result.passed()) {
-                    failure = "pool " + amounts.get(i).getPool() + ": " + result.failure();
-                }
-            }
-            return Hook.Result.of(failure);
-        });
+        return facts.withAccount(
+                task,
+                account -> host.submit(() -> {
+                    List<PooledAmount> amounts = task.getAllocation().getPooledList();
+                    String failure = "";
+                    for (int i = amounts.size() - 1; i >= 0; i--) {
+                        Hook.Result result = detach(task, account, amounts.get(i));
+                        if (!result.passed()) {
+                            failure = "pool " + amounts.get(i).getPool() + ": " + result.failure();
+                        }
+                    }
+                    return Hook.Result.of(failure);
+                }));
     }
 
-    private Hook.Result detach(DesiredTask task, PooledAmount amount) throws IOException {
+    private Hook.Result detach(DesiredTask task, Optional<Account> account, PooledAmount amount) throws IOException {
         if (!journal().mayBeAttached(task, amount.getType())) {
             return Hook.Result.of("");
         }
@@ -102,20 +108,26 @@ public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) 
         }
         Hook.Result result = hooks.get()
                 .detach()
-                .run(call("detach", task, amount, Map.of("attached", journal().answer(task, amount.getType()))));
+                .run(call(
+                        "detach",
+                        task,
+                        account,
+                        amount,
+                        Map.of("attached", journal().answer(task, amount.getType()))));
         if (result.passed()) {
             journal().detached(task, amount.getType());
         }
         return result;
     }
 
-    private Hook.Call call(String event, DesiredTask task, PooledAmount amount, Map<String, ?> more) {
+    private Hook.Call call(
+            String event, DesiredTask task, Optional<Account> account, PooledAmount amount, Map<String, ?> more) {
         String type = amount.getType().name().replace("FABRIC_POOL_TYPE_", "").toLowerCase(Locale.ROOT);
         String id = Attachment.name(task) + "-" + type;
         Map<String, Object> input = new TreeMap<>(facts.input(List.of(task)));
         input.putAll(more);
         input.putAll(Map.of("attachment", id, "pool", amount.getPool(), "type", type, "bytes", amount.getBytes()));
-        Map<String, String> environment = new TreeMap<>(facts.environment(event, List.of(task)));
+        Map<String, String> environment = new TreeMap<>(facts.environment(event, List.of(task), account));
         environment.remove("SLURM_SCRIPT_CONTEXT");
         environment.put("SURESTATE_ATTACHMENT", id);
         environment.put("SURESTATE_POOL", amount.getPool());

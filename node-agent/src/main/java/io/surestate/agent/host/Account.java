@@ -18,9 +18,23 @@ import java.util.stream.Stream;
 /** An account of this machine, from its name service. Lookups may block. */
 public record Account(String name, long uid, long gid, List<Long> groups, String home) {
     private static final Program.Bounds BOUNDS = Program.Bounds.ofSystem(Duration.ofSeconds(30));
-    /** Prints nothing for an unknown name. getent would take a name of digits for a uid; id prefers an account of that name. */
-    private static final String LOOKUP =
-            "@entry = getpwnam $ARGV[0] or exit; print join(':', @entry[0, 2, 3, 7]), $/; exec qw(id -G --), $entry[0] or exit 1";
+    /**
+     * This prints nothing for an unknown name, and fails with an error that getpwnam(3) does not list for one. getent would take a
+     * name of digits for a uid; id prefers an account of that name.
+     */
+    private static final String LOOKUP = """
+            $! = 0;
+            @entry = getpwnam $ARGV[0] or grep({ $! == $_ } 0, 1, 2, 3, 9) ? exit : (warn("$!\\n"), exit 1);
+            print join(':', @entry[0, 2, 3, 7]), $/;
+            exec qw(id -G --), $entry[0] or exit 1;
+            """;
+    /** This takes the numbers of {@link #ids} and a command. setpriv would ask the name service, even for numbers. */
+    private static final String RUN_AS = """
+            my ($uid, $gid, @groups) = split ' ', shift;
+            $) = "$gid $gid @groups";
+            POSIX::setgid($gid) && POSIX::setuid($uid) && $) == $gid && exec { $ARGV[0] } @ARGV;
+            exit 1;
+            """;
 
     public static Optional<Account> find(String name) throws IOException {
         if (Names.accountProblem("account", name).isPresent()) {
@@ -28,7 +42,8 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
         }
         Program.Result result = new Program("perl", BOUNDS).run(List.of("-e", LOOKUP, name));
         if (!(result instanceof Program.Output output)) {
-            throw new IOException("account " + name + ": lookup failed (expected: a working name service)");
+            throw new IOException(
+                    "account " + name + ": lookup " + failure(result) + " (expected: a working name service)");
         }
         List<String> lines = output.text().lines().toList();
         if (lines.isEmpty()) {
@@ -38,6 +53,23 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
         List<Long> groups =
                 Stream.of(lines.get(1).split(" ", -1)).map(Long::valueOf).toList();
         return Optional.of(new Account(entry[0], Long.parseLong(entry[1]), Long.parseLong(entry[2]), groups, entry[3]));
+    }
+
+    private static String failure(Program.Result result) {
+        if (!(result instanceof Program.Failed failed)) {
+            return "failed";
+        }
+        String errors = failed.printed().errors().strip();
+        return failed.timedOut()
+                ? "timed out after " + BOUNDS.timeLimit().toSeconds() + " s"
+                : "failed" + (errors.isEmpty() ? "" : ": " + errors);
+    }
+
+    /** Returns the name of a group, or its number if the name service gives none in time. */
+    public static String groupName(long gid) {
+        String number = Long.toString(gid);
+        Program.Result result = new Program("perl", BOUNDS).run(List.of("-e", "print scalar getgrgid shift", number));
+        return result instanceof Program.Output name && !name.text().isEmpty() ? name.text() : number;
     }
 
     /** Neither root, nor in its group, nor a system account. */
@@ -83,10 +115,9 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
         return run("test", "-w", file.toString()) instanceof Program.Output;
     }
 
-    /** setpriv looks for a name first, and no name begins with a plus sign. */
     private Program.Result run(String... command) {
-        List<String> arguments = new ArrayList<>(List.of("--reuid", name, "--regid", "+" + gid, "--init-groups"));
+        List<String> arguments = new ArrayList<>(List.of("-MPOSIX", "-e", RUN_AS, ids()));
         arguments.addAll(List.of(command));
-        return new Program("setpriv", BOUNDS).run(arguments);
+        return new Program("perl", BOUNDS).run(arguments);
     }
 }

@@ -2,10 +2,8 @@ package io.surestate.agent.host;
 
 import io.surestate.api.Names;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +33,7 @@ public record Accounts(String ordinary, List<String> allowed) {
     /**
      * Looks up the account of {@link #of}. May block.
      *
-     * @throws IOException if the machine has none of that name; {@link #check} accepts a name of digits without one
+     * @throws IOException if the machine has none of that name, or the name service fails
      */
     public Optional<Account> find(String named) throws IOException {
         Optional<String> name = of(named);
@@ -50,24 +48,15 @@ public record Accounts(String ordinary, List<String> allowed) {
     }
 
     /**
-     * Validates the account that a task names.
+     * Validates the account that a task names, without asking the name service.
      *
-     * @throws IllegalArgumentException if a task may not name it, or the machine has none of that name
+     * @throws IllegalArgumentException if a task may not name it
      */
     public void check(String named) {
         if (!named.isEmpty() && !named.equals(ordinary) && !allowed.contains(named)) {
             throw new IllegalArgumentException(Names.message(
                     "user", named, "one of drivers.users of this node's agent: " + String.join(", ", allowed)));
         }
-        of(named).ifPresent(account -> {
-            try {
-                FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(account);
-            } catch (UserPrincipalNotFoundException e) {
-                throw new IllegalArgumentException(unknown(account), e);
-            } catch (IOException e) {
-                throw new IllegalArgumentException("user: " + account + ": " + e.getMessage(), e);
-            }
-        });
     }
 
     /** An account's uid and gid. */

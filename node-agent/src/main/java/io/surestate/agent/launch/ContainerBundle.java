@@ -16,7 +16,6 @@ import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,6 +44,7 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
      */
     record Start(
             String user,
+            String groupName,
             Accounts.Numbers account,
             BiFunction<TaskGroup, Map<String, String>, Map<String, String>> environment,
             List<Path> directories,
@@ -78,10 +78,8 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
         TaskGroup group = withImageEnv(image.process().applyTo(requested), image);
         Path work = start.directories().get(0);
         String home = work.toString();
-        String primaryGroup =
-                Files.readAttributes(work, PosixFileAttributes.class).group().getName();
         List<Mount> all = new ArrayList<>(
-                AccountFiles.write(image.directory(), path, start.user(), primaryGroup, start.account(), home));
+                AccountFiles.write(image.directory(), path, start.user(), start.groupName(), start.account(), home));
         all.addAll(mounts);
         Map<String, String> variables = new LinkedHashMap<>(start.environment().apply(group, image.environment()));
         Launch.Container added = start.launch().container(position);

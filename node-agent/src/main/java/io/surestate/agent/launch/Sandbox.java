@@ -3,6 +3,7 @@ package io.surestate.agent.launch;
 import io.surestate.agent.checkpoint.CheckpointMounts;
 import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.host.Account;
+import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.imex.ImexDevices;
@@ -41,14 +42,13 @@ final class Sandbox {
     private final TaskDirectory directory;
     private final Account account;
 
-    /** @throws TaskDeniedException if this node has no account for the task, or cannot isolate it */
-    Sandbox(DriverSettings settings, DesiredTask task, TaskDirectory directory) throws IOException {
+    /** @throws TaskDeniedException if this node cannot isolate the task */
+    Sandbox(DriverSettings settings, DesiredTask task, TaskDirectory directory, Account account) throws IOException {
         this.settings = settings;
         this.policy = settings.sandbox();
         this.task = task;
         this.directory = directory;
-        Account mapped = policy.accounts().resolve(task);
-        this.account = settings.tools().privileged() ? mapped.withRequestedGroup(task.getGroup()) : mapped;
+        this.account = account;
         if (policy.isolate() && !settings.tools().privileged()) {
             throw new TaskDeniedException(
                     "drivers.isolateJobs: true (expected: false, as this node's agent is not root)");
@@ -124,7 +124,9 @@ final class Sandbox {
             if (!Files.exists(level, LinkOption.NOFOLLOW_LINKS)) {
                 TaskDirectory.letPass(level);
             }
-            if (Files.isSymbolicLink(level) || !Files.getOwner(level).equals(Files.getOwner(directory.path()))) {
+            if (Files.isSymbolicLink(level)
+                    || Accounts.Numbers.of(level).uid()
+                            != Accounts.Numbers.of(directory.path()).uid()) {
                 throw new IOException(
                         "checkpoint directory: " + level + " (expected: a directory that the agent owns)");
             }

@@ -69,7 +69,12 @@ public record StepImages(DriverSettings settings, ContainerDrivers drivers, long
         if (local.isPresent()) {
             ImageStore.LayoutCheck access = task.getPrincipal().isEmpty()
                     ? layout -> {}
-                    : new Sandbox(settings, task, directory).containerSources()::checkLayout;
+                    : new Sandbox(
+                                    settings,
+                                    task,
+                                    directory,
+                                    TaskAccount.lookUp(settings, task).account().orElseThrow())
+                            .containerSources()::checkLayout;
             return Optional.of(
                     containers.images().resolve(local.get(), access, digest -> recordUse(directory, digest)));
         }

@@ -55,7 +55,7 @@ public final class TaskStart {
     }
 
     /**
-     * Validates a task without I/O on its directories.
+     * Validates a task without I/O on its directories, and without the name service.
      *
      * @throws IllegalArgumentException saying why it could never start
      */
@@ -107,15 +107,15 @@ public final class TaskStart {
      *
      * @throws IOException if it was not launched
      */
-    public void launch(DesiredTask task, TaskDirectory directory, Optional<CheckpointDirectory> checkpoints)
+    public void launch(
+            DesiredTask task, TaskAccount found, TaskDirectory directory, Optional<CheckpointDirectory> checkpoints)
             throws IOException {
-        Optional<Sandbox> sandbox =
-                task.getPrincipal().isEmpty() ? Optional.empty() : Optional.of(new Sandbox(settings, task, directory));
-        Optional<Account> account = sandbox.isEmpty()
-                ? settings.accounts()
-                        .find(task.getGroup().getUser())
-                        .map(own -> own.withRequestedGroup(task.getGroup()))
-                : sandbox.map(Sandbox::account).filter(own -> settings.tools().privileged());
+        Optional<Sandbox> sandbox = task.getPrincipal().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Sandbox(settings, task, directory, found.account().orElseThrow()));
+        Optional<Account> account = found.account()
+                .filter(own -> sandbox.isEmpty() || settings.tools().privileged());
         MpsLimits mps = MpsLimits.of(task, settings.isolation().devices(task), account, settings);
         if (sandbox.isPresent()) {
             sandbox.get().prepare(hostFiles(directory));
@@ -151,7 +151,7 @@ public final class TaskStart {
                         mps.applyTo(
                                 environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps) : List.of())
-                : fromImage(launch, directory, checkpoints, mps, sandbox, user)
+                : fromImage(launch, directory, checkpoints, mps, sandbox, user, found.groupName())
                         .with(copierFields(task, directory, account, mps, sandbox));
         List<LaunchPlan.Field> ofStages = launch.instructions().stream()
                 .map(instruction -> new LaunchPlan.Field(instruction.kind(), instruction.value()))
@@ -227,7 +227,8 @@ public final class TaskStart {
             Optional<CheckpointDirectory> checkpoints,
             MpsLimits mps,
             Optional<Sandbox> sandbox,
-            String user)
+            String user,
+            String groupName)
             throws IOException {
         DesiredTask task = launch.task();
         List<Path> directories = new ArrayList<>(List.of(directory.work()));
@@ -244,6 +245,7 @@ public final class TaskStart {
                         directory,
                         new ContainerBundle.Start(
                                 user,
+                                groupName,
                                 account,
                                 (group, image) -> mps.applyTo(environment(
                                         task.toBuilder().setGroup(group).build(),

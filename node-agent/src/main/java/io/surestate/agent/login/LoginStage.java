@@ -1,6 +1,8 @@
 package io.surestate.agent.login;
 
+import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.stage.Launch;
+import io.surestate.agent.stage.RecoveredTask;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
@@ -8,6 +10,7 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.daemon.login.LoginSocket;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +50,15 @@ public final class LoginStage implements TaskStage, AutoCloseable {
     @Override
     public EndCode failureCode() {
         return EndCode.END_CODE_NETWORK_FAILED;
+    }
+
+    /** Commands wait at the socket that the previous agent process has left, also while this one has not heard from a server. */
+    @Override
+    public List<RecoveredTask> recover(List<KnownTask> launched) {
+        if (Files.exists(path)) {
+            open();
+        }
+        return List.of();
     }
 
     /** Tasks that the previous agent process has started need the socket again. */

@@ -43,7 +43,10 @@ final class Redirects {
     }
 
     private static FileChannel open(Member process, String output, PosixFileAttributes file) throws IOException {
-        if (!file.owner().equals(Files.getOwner(process.directory()))) {
+        // Owners are compared by number, because the JDK's principals come from the name service.
+        Map<String, Object> now = Files.readAttributes(process.directory().resolve(output), "unix:uid,fileKey");
+        if (!file.fileKey().equals(now.get("fileKey"))
+                || !Files.getAttribute(process.directory(), "unix:uid").equals(now.get("uid"))) {
             throw new IOException("the file of another account");
         }
         FileChannel channel = FileChannel.open(process.directory().resolve(output));

@@ -60,7 +60,8 @@ public record SecretStore(String nodeId) {
     /** Anybody may have created it in {@code /dev/shm}. */
     private static boolean isOwn(Path base) throws IOException {
         return Files.isDirectory(base, LinkOption.NOFOLLOW_LINKS)
-                && Files.getOwner(base, LinkOption.NOFOLLOW_LINKS).getName().equals(ACCOUNT);
+                && Files.getAttribute(base, "unix:uid", LinkOption.NOFOLLOW_LINKS)
+                        .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
     }
 
     private String directoryName(String allocationId) {

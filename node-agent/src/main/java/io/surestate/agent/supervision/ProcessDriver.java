@@ -6,11 +6,13 @@ import io.surestate.agent.checkpoint.CheckpointPreflight;
 import io.surestate.agent.checkpoint.CheckpointWatch;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.host.AccountLookups;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.launch.Spawner;
+import io.surestate.agent.launch.TaskAccount;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.launch.TaskStart;
 import io.surestate.agent.oci.ImageException;
@@ -51,6 +53,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final TaskRetention retention;
     private final Spawner spawner;
     private final TaskStart starts;
+    private final AccountLookups<TaskAccount> accounts;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
     /** Holds the tasks that a worker is preparing and that are not forgotten. */
     private final Set<String> preparing = ConcurrentHashMap.newKeySet();
@@ -65,8 +68,9 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
      * @param files launches tasks and looks at checkpoints, both on file systems that may hang
      * @param images launches tasks with an image, which may have to be unpacked first
      * @param housekeeping removes the directories of forgotten tasks
+     * @param lookups asks the name service, on a thread for each account
      */
-    public record Workers(Executor files, Executor images, Executor housekeeping) {}
+    public record Workers(Executor files, Executor images, Executor housekeeping, Executor lookups) {}
 
     /**
      * Recovers the tasks of the previous agent process.
@@ -102,6 +106,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             throw new UncheckedIOException(e);
         }
         this.starts = new TaskStart(settings, prestart, spawner, mpiLauncher);
+        this.accounts = new AccountLookups<>(task -> TaskAccount.lookUp(settings, task), workers.lookups());
         this.retention = new TaskRetention(settings.tasksDir(), settings.retention());
         for (ProcessTask task : new Recovery(settings, table, workers.files()).recover()) {
             tasks.put(task.directory().id(), task);
@@ -150,29 +155,36 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                         .sum();
         queuedBytes.addAndGet(bytes);
         preparing.add(id);
-        worker.execute(() -> {
-            try {
-                if (checkpoints.isPresent()) {
-                    CheckpointPreflight.check(
-                            task,
-                            checkpoints.get(),
-                            settings.checkpointRoot(task),
-                            settings.tasksDir().resolve(".."));
-                }
-                starts.launch(task, directory, checkpoints);
-                fresh.prepared();
-            } catch (StageException e) {
-                fresh.launchFailed(explain(e.failure()), e.code());
-            } catch (IOException | RuntimeException e) {
-                fresh.launchFailed(explain(e), codeOf(e));
-            } finally {
-                queuedBytes.addAndGet(-bytes);
-                if (!preparing.remove(id)) {
-                    // Its cgroup may have been created after its cleanup.
-                    cleanUp(id);
-                }
-            }
-        });
+        var unused = accounts.of(task)
+                .whenCompleteAsync(
+                        (account, failure) -> {
+                            try {
+                                if (failure instanceof Exception lookup) {
+                                    fresh.launchFailed(explain(lookup), codeOf(lookup));
+                                    return;
+                                }
+                                if (checkpoints.isPresent()) {
+                                    CheckpointPreflight.check(
+                                            task,
+                                            checkpoints.get(),
+                                            settings.checkpointRoot(task),
+                                            settings.tasksDir().resolve(".."));
+                                }
+                                starts.launch(task, account, directory, checkpoints);
+                                fresh.prepared();
+                            } catch (StageException e) {
+                                fresh.launchFailed(explain(e.failure()), e.code());
+                            } catch (IOException | RuntimeException e) {
+                                fresh.launchFailed(explain(e), codeOf(e));
+                            } finally {
+                                queuedBytes.addAndGet(-bytes);
+                                if (!preparing.remove(id)) {
+                                    // Its cgroup may have been created after its cleanup.
+                                    cleanUp(id);
+                                }
+                            }
+                        },
+                        worker);
     }
 
     @Override

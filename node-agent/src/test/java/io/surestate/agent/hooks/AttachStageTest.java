@@ -8,6 +8,7 @@ import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.host.AccountLookups;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.TaskRunner;
@@ -85,7 +86,8 @@ class AttachStageTest {
         stage = new AttachStage(new PoolScripts(
                 new HookHost("n", "boot", dir.resolve("journal"), work::add),
                 Optional.of(new PoolScripts.Hooks(hook, hook)).filter(any -> configured),
-                new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())));
+                new JobFacts(
+                        NodeSpec::getDefaultInstance, new AccountLookups<>(task -> Optional.empty(), Runnable::run))));
         runner = new TaskRunner(tasks, List.of(stage));
         runner.recover();
     }

@@ -6,6 +6,7 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.host.AccountLookups;
 import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
@@ -64,7 +65,9 @@ class NodeHooksTest {
                         host,
                         Optional.of(hook("prolog")),
                         Optional.of(hook("epilog")),
-                        new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())));
+                        new JobFacts(
+                                NodeSpec::getDefaultInstance,
+                                new AccountLookups<>(task -> Optional.empty(), Runnable::run))));
         runner = new TaskRunner(tasks, List.of(hooks.stage()));
         runner.recover();
         hooks.featureLevel(level);

@@ -17,8 +17,10 @@ import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ class AccountsTest {
     @TempDir
     Path root;
 
+    private Executor lookups = Runnable::run;
     private ProcessDriver driver;
 
     @BeforeEach
@@ -44,7 +47,8 @@ class AccountsTest {
                         new Accounts("", List.of("nobody", "no-such-account", "0")),
                         Isolation.none(NodeSpec::getDefaultInstance)),
                 new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
-                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+                new ProcessDriver.Workers(
+                        Runnable::run, Runnable::run, Runnable::run, lookup -> lookups.execute(lookup)));
     }
 
     @AfterEach
@@ -90,6 +94,34 @@ class AccountsTest {
         assertThat(report.getReason())
                 .isEqualTo("cannot be started: user: \"root\" (expected: one of drivers.users of this node's agent:"
                         + " nobody, no-such-account, 0)");
+    }
+
+    @Test
+    void aSlowLookupDelaysOnlyTheTasksOfItsAccountWhichShareIt() {
+        List<Runnable> slow = new ArrayList<>();
+        lookups = slow::add;
+        for (int number = 1; number <= 2; number++) {
+            DesiredTask.Builder task = Tasks.shell(number, "true").toBuilder();
+            task.getGroupBuilder().setUser("no-such-account");
+            driver.start(task.build());
+        }
+        lookups = Runnable::run;
+        driver.start(Tasks.shell(3, "true"));
+
+        assertThat(statesOnceEnded(1))
+                .containsExactly(
+                        TaskState.TASK_STATE_STARTING, TaskState.TASK_STATE_STARTING, TaskState.TASK_STATE_SUCCEEDED);
+        assertThat(slow).hasSize(1);
+        slow.get(0).run();
+        assertThat(statesOnceEnded(3)).startsWith(TaskState.TASK_STATE_FAILED, TaskState.TASK_STATE_FAILED);
+    }
+
+    private List<TaskState> statesOnceEnded(int count) {
+        RealProcesses.await("ended", () -> {
+            driver.poll(RealProcesses.nowMillis());
+            return driver.tasks().stream().filter(KnownTask::ended).count() >= count;
+        });
+        return driver.tasks().stream().map(task -> task.report().getState()).toList();
     }
 
     @ParameterizedTest

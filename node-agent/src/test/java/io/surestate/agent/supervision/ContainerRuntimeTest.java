@@ -77,7 +77,7 @@ class ContainerRuntimeTest {
                         Optional.of(TestContainers.in(root, runtime.get(), all, all)),
                         Optional.empty()),
                 new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
-                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run));
         driver = staged.driver();
         runner = staged.runner();
     }

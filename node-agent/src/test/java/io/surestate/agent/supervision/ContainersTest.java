@@ -100,7 +100,9 @@ class ContainersTest {
 
     private ProcessDriver driver(String incarnation) {
         return new ProcessDriver(
-                settings(incarnation), scans, new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+                settings(incarnation),
+                scans,
+                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run));
     }
 
     private DriverSettings settings(String incarnation) {

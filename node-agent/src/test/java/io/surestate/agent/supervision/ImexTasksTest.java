@@ -116,7 +116,7 @@ class ImexTasksTest {
                     RealProcesses.settings(
                             data, nodeId, "one", Accounts.own(), sandbox(), isolation, containers, Optional.empty()),
                     new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
-                    new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run),
+                    new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run),
                     UnaryOperator.identity(),
                     Prestart.of(List.of(stage)))) {
                 driver.start(task);

@@ -74,7 +74,7 @@ class IsolationTest {
                 RealProcesses.settings(
                         root, nodeId, incarnation, Accounts.own(), new Isolation(Optional.of(groups), () -> NODE, 40)),
                 scans,
-                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run));
     }
 
     @AfterEach

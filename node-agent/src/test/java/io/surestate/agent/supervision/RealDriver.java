@@ -34,7 +34,8 @@ final class RealDriver implements AutoCloseable {
     RealDriver(Path root, BiFunction<String, String, DriverSettings> settings) {
         this.settings = settings;
         this.root = root;
-        this.staged = start("one", new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+        this.staged =
+                start("one", new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run));
     }
 
     private StagedDriver start(String incarnation, ProcessDriver.Workers workers) {
@@ -43,7 +44,7 @@ final class RealDriver implements AutoCloseable {
 
     /** The agent ends, and another one starts. */
     void restart(String incarnation) {
-        restart(incarnation, new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+        restart(incarnation, new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run));
     }
 
     void restart(String incarnation, ProcessDriver.Workers workers) {

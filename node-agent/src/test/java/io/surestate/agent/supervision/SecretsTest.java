@@ -176,7 +176,7 @@ class SecretsTest {
     @Test
     void aTaskThatIsForgottenBeforeItIsPreparedLeavesNoValues() throws IOException {
         List<Runnable> late = new ArrayList<>();
-        real.restart("two", new ProcessDriver.Workers(late::add, late::add, Runnable::run));
+        real.restart("two", new ProcessDriver.Workers(late::add, late::add, Runnable::run, Runnable::run));
         real.runner().start(task("", "true", ByteString.copyFromUtf8(VALUE)).build(), any -> true);
         real.driver().stop("a-1", 0);
         real.awaitState("a-1", TaskState.TASK_STATE_CANCELLED);

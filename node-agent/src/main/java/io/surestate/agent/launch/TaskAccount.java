@@ -1,0 +1,38 @@
+package io.surestate.agent.launch;
+
+import io.surestate.agent.host.Account;
+import io.surestate.agent.host.Accounts;
+import io.surestate.api.v1.DesiredTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Holds all that the start of a task needs from the name service.
+ *
+ * @param account is empty for an anonymous task that runs as the agent does
+ * @param groupName is the name of its primary group; only a task with an image has one, because a large group is slow to look up
+ */
+public record TaskAccount(Optional<Account> account, String groupName) {
+    /**
+     * Asks the name service, which may block.
+     *
+     * @throws IOException if this node has no account for the task, or the name service fails
+     */
+    public static TaskAccount lookUp(DriverSettings settings, DesiredTask task) throws IOException {
+        boolean isAnonymous = task.getPrincipal().isEmpty();
+        Optional<Account> account = (isAnonymous
+                        ? settings.accounts().find(task.getGroup().getUser())
+                        : Optional.of(settings.sandbox().accounts().resolve(task)))
+                .map(own ->
+                        isAnonymous || settings.tools().privileged() ? own.withRequestedGroup(task.getGroup()) : own);
+        if (task.getGroup().getImage().isEmpty()) {
+            return new TaskAccount(account, "");
+        }
+        long gid = account.isPresent()
+                ? account.get().gid()
+                : Integer.toUnsignedLong(
+                        Accounts.Numbers.of(Path.of("/proc/self")).gid());
+        return new TaskAccount(account, Account.groupName(gid));
+    }
+}
