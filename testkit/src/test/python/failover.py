@@ -4,6 +4,7 @@ import os
 import signal
 import sys
 import unittest
+from datetime import datetime, timedelta
 from pathlib import Path
 
 from surestate import Client, JobFailed, SurestateError
@@ -36,6 +37,13 @@ check.assertEqual(revisions, sorted(set(revisions)))
 check.assertLessEqual({("gated", "PENDING"), ("gated", "RUNNING"), ("later", "PENDING")}, seen)
 
 check.assertEqual([listed["name"] for listed in client.list(finished=True)][:2], ["later", "gated"])
+owner = client.get("gated")["principal"]
+day = timedelta(days=1)
+recent = list(client.list(owner=owner, since=datetime.now() - day, summary=True))
+check.assertEqual([(job["name"], len(job["groups"][0]["command"])) for job in recent[:2]], [("later", 1), ("gated", 1)])
+check.assertEqual([each["name"] for each in client.list(since=datetime.now() + day)], ["later"])
+check.assertEqual(list(client.list(finished=True, until=datetime.now() - day)), [])
+check.assertEqual(list(client.list(finished=True, owner="nobody")), [])
 updated = client.update("later", time_limit="2h", priority=3)
 check.assertEqual((updated["timeLimit"], updated["priority"]), ("2h", 3))
 check.assertNotIn("timeLimit", client.update("later", time_limit="0s"))

@@ -7,11 +7,12 @@ import ssl
 import time
 import uuid
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from datetime import datetime
 from pathlib import Path
 from typing import cast
 from urllib.parse import quote
 
-from . import _streams
+from . import _listing, _streams
 from ._errors import JobFailed
 from ._services import Services
 from ._transport import Transport
@@ -110,20 +111,29 @@ class Client:
             raise JobFailed(finished)
         return finished
 
-    def list(self, *, finished: bool = False, phases: Sequence[str] = (), prefix: str = "") -> Iterator[Job]:
-        """Yields live jobs, oldest first; with `finished` or `phases`, then finished ones, newest first."""
+    def list(
+        self,
+        *,
+        finished: bool = False,
+        phases: Sequence[str] = (),
+        prefix: str = "",
+        owner: str = "",
+        since: datetime | None = None,
+        until: datetime | None = None,
+        summary: bool = False,
+    ) -> Iterator[Job]:
+        """Yields live jobs, oldest first; with `finished`, `phases` or `since`, then finished ones, newest first.
+
+        `since` and `until` select the jobs that waited or ran in that time. With `summary`, a job may lack its
+        environment, script and arguments.
+        """
         query: Json = {
             "tenant": self._tenant,
-            "includeFinished": finished or bool(phases),
+            "includeFinished": finished or bool(phases) or since is not None,
             "phases": phases,
             "namePrefix": prefix,
         }
-        while True:
-            page = self._transport.call("GET", "jobs", query)
-            yield from page["jobs"]
-            if "nextPageToken" not in page:
-                return
-            query["pageToken"] = page["nextPageToken"]
+        return _listing.jobs(self._transport, query, _listing.NewerFilters(owner, since, until, summary))
 
     def logs(
         self, job: str | Job, *, group: str = "", index: int = 0, stderr: bool = False, follow: bool = False

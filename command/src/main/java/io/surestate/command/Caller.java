@@ -73,6 +73,9 @@ public interface Caller {
     /** This is called before each request to a server. After the first one that changes something, the command cannot start over. */
     default void beforeCall(boolean changes) {}
 
+    /** A command calls this when it no longer holds the replies that it has got, so that they do not count against its memory. */
+    default void forgetReplies() {}
+
     /** Returns the client for a session. Its connections may be those of other commands. */
     default ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
         return new ClusterClient(servers, random, credentials);

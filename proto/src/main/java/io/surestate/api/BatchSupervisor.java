@@ -1,13 +1,38 @@
 package io.surestate.api;
 
 import io.surestate.api.v1.TaskGroup;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Recognizes the command of an sbatch job's tasks: {@code surestate-batch KEY=VALUE... -- SCRIPT}. */
 public final class BatchSupervisor {
     public static final String PROGRAM = "surestate-batch";
 
+    /** These settings describe the job, whereas the others only set up its processes. */
+    private static final List<String> SHOWN_SETTINGS = List.of("tasks=", "requeue=", "input=");
+
     private BatchSupervisor() {}
+
+    /** Returns what a list needs of a command: its program, and of a batch script the settings that describe its job. */
+    public static List<String> summary(TaskGroup group) {
+        if (!runs(group)) {
+            return group.getCommandList().subList(0, Math.min(1, group.getCommandCount()));
+        }
+        List<String> kept = new ArrayList<>(List.of(PROGRAM));
+        for (String word : group.getCommandList()) {
+            if (word.equals("--")) {
+                break;
+            }
+            for (String setting : SHOWN_SETTINGS) {
+                if (word.startsWith(setting)) {
+                    kept.add(word);
+                }
+            }
+        }
+        kept.add("--");
+        return kept;
+    }
 
     public static boolean runs(TaskGroup group) {
         return group.getCommandCount() > 0 && group.getCommand(0).equals(PROGRAM);

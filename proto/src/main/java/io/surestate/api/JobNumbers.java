@@ -1,6 +1,7 @@
 package io.surestate.api;
 
-import java.util.Locale;
+import com.google.common.base.Strings;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -15,6 +16,8 @@ public final class JobNumbers {
     private static final long ORDINAL_FACTOR = 100_000_000_001L;
 
     private static final int HEXADECIMAL = 16;
+    private static final int INDEX_DIGITS = 16;
+    private static final int FULL_UID_CHARS = 23;
     private static final Pattern UID = Pattern.compile("([0-7]?[0-9a-f]{1,15})-([0-9a-f]{1,6})(_[0-9]+|)");
     private static final Pattern NUMBER = Pattern.compile("([0-9]{1,18})(_[0-9]+|)");
 
@@ -29,6 +32,10 @@ public final class JobNumbers {
 
     /** The number of {@code UID} or {@code UID_INDEX}; other text is returned unchanged. */
     public static String of(String uid) {
+        if (uid.length() == FULL_UID_CHARS && uid.charAt(0) < '8' && isFullUid(uid)) {
+            return Long.toString(HexFormat.fromHexDigitsToLong(uid, 0, INDEX_DIGITS)
+                    + ORDINAL_FACTOR * HexFormat.fromHexDigits(uid, INDEX_DIGITS + 1, FULL_UID_CHARS));
+        }
         Matcher matcher = UID.matcher(uid);
         if (!matcher.matches()) {
             return uid;
@@ -36,6 +43,17 @@ public final class JobNumbers {
         long number = Long.parseLong(matcher.group(1), HEXADECIMAL)
                 + ORDINAL_FACTOR * Long.parseLong(matcher.group(2), HEXADECIMAL);
         return number + matcher.group(3);
+    }
+
+    /** Long lists convert a uid for each line, for which a regular expression is too slow. */
+    private static boolean isFullUid(String uid) {
+        for (int i = 0; i < FULL_UID_CHARS; i++) {
+            char c = uid.charAt(i);
+            if (i == INDEX_DIGITS ? c != '-' : (c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether the text is a number, without an index. */
@@ -63,6 +81,7 @@ public final class JobNumbers {
     }
 
     private static String uid(long index, long ordinal) {
-        return String.format(Locale.ROOT, "%016x-%06x", index, ordinal);
+        return HexFormat.of().toHexDigits(index) + "-"
+                + Strings.padStart(Long.toHexString(ordinal), FULL_UID_CHARS - INDEX_DIGITS - 1, '0');
     }
 }

@@ -9,6 +9,7 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Pages;
+import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.StateMemoryLimit;
@@ -207,10 +208,13 @@ public final class ServerAssembly implements AutoCloseable {
         ServerCore core = replication.core();
         Reads reads = replication.reads();
         LeaderCalls leader = replication.leaderCalls();
+        ReadPool pool = ReadPool.forPages(
+                count -> threads.timers("surestate-read", count),
+                () -> core.commit().pending() > 0);
         return new ServerContext(
                 config.clusterId(),
                 config.serverId(),
-                new ApiContext(reads, new Pages(reads, System::nanoTime), leader),
+                new ApiContext(reads, new Pages(reads, System::nanoTime), pool, leader),
                 new Mutations(core.commit(), core.clock(), leader, reads, memory),
                 core.controllerContext(),
                 core.log(),

@@ -17,6 +17,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.AmendJobHandler;
 import io.surestate.statemachine.job.CancelJobHandler;
+import io.surestate.statemachine.job.ChangeJobsHandler;
 import io.surestate.statemachine.job.ReconcileJobsHandler;
 import io.surestate.statemachine.job.RequeueJobHandler;
 import io.surestate.statemachine.job.ResizeJobHandler;
@@ -62,6 +63,7 @@ final class StandardHandlers implements CommandHandlers {
     private final ResizeJobHandler resizeJob = new ResizeJobHandler();
     private final UpdateJobHandler updateJob = new UpdateJobHandler();
     private final AmendJobHandler amendJob = new AmendJobHandler();
+    private final ChangeJobsHandler changeJobs = new ChangeJobsHandler();
     private final StallJobHandler stallJob = new StallJobHandler();
     private final RequeueJobHandler requeueJob = new RequeueJobHandler();
     private final SignalJobHandler signalJob = new SignalJobHandler();
@@ -114,6 +116,7 @@ final class StandardHandlers implements CommandHandlers {
             case RESIZE_JOB -> resizeJob.decide(txn, envelope.getResizeJob());
             case UPDATE_JOB -> updateJob.decide(txn, envelope.getUpdateJob());
             case AMEND_JOB -> amendJob.decide(txn, envelope.getAmendJob());
+            case CHANGE_JOBS -> changeJobs.decide(txn, envelope.getChangeJobs());
             case STALL_JOB -> stallJob.decide(txn, envelope.getStallJob());
             case REQUEUE_JOB -> requeueJob.decide(txn, envelope.getRequeueJob());
             case SIGNAL_JOB -> signalJob.decide(txn, envelope.getSignalJob());

@@ -5,6 +5,7 @@ import io.surestate.api.v1.StateDigest;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.statemachine.cluster.Restore;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.history.HistoryIndex;
 import io.surestate.statemachine.history.StoredHistory;
 import io.surestate.statemachine.row.ChangeApplier;
 import io.surestate.statemachine.row.StateRows;
@@ -40,6 +41,7 @@ public final class StateEngine implements AutoCloseable {
     private final StateStore store;
     private final Core core;
     private final ChangeApplier applier;
+    private final HistoryIndex index;
     private final EntryCheck check;
     private volatile Published published;
 
@@ -50,8 +52,9 @@ public final class StateEngine implements AutoCloseable {
         this.store = store;
         this.core = core;
         this.applier = stored.applier();
+        this.index = HistoryIndex.open(store, stored.state().revision());
         this.check = check;
-        this.published = new Published(viewOf(store, stored.state()), DigestLog.of(stored.digests()));
+        this.published = new Published(viewOf(stored.state()), DigestLog.of(stored.digests()));
     }
 
     /** As {@link #open(StateStore, FaultListener)}; faults of handlers are logged. */
@@ -106,6 +109,7 @@ public final class StateEngine implements AutoCloseable {
             Core.EntryDecision decision = core.decide(state, entry);
             check.check(decision.next(), decision.changes());
             ByteString digest = applier.apply(state, decision.next(), decision.changes(), batch);
+            index.apply(decision.changes(), batch);
             state = decision.next();
             digests = digests.plus(state.revision(), digest);
             applied.add(new AppliedEntry(
@@ -114,7 +118,8 @@ public final class StateEngine implements AutoCloseable {
         if (!batch.writes().isEmpty()) {
             applier.finish(state, batch);
             store.write(batch);
-            published = new Published(viewOf(store, state), digests);
+            index.written();
+            published = new Published(viewOf(state), digests);
         }
         intact = true;
         return applied;
@@ -133,10 +138,11 @@ public final class StateEngine implements AutoCloseable {
                 .keySet()
                 .forEach(revision -> batch.delete(Family.DIGEST, StateRows.digest(revision)));
         ByteString digest = applier.apply(before, after, changes, batch);
+        index.apply(changes, batch);
         applier.finish(after, batch);
         store.write(batch);
-        published = new Published(
-                viewOf(store, after), DigestLog.of(new TreeMap<>()).plus(after.revision(), digest));
+        index.written();
+        published = new Published(viewOf(after), DigestLog.of(new TreeMap<>()).plus(after.revision(), digest));
     }
 
     /** The newest published view. */
@@ -190,6 +196,7 @@ public final class StateEngine implements AutoCloseable {
         intact = false;
         StoreBatch batch = new StoreBatch();
         applier.flush(batch);
+        index.flush(published.view().revision(), batch);
         store.write(batch);
         intact = true;
     }
@@ -199,10 +206,11 @@ public final class StateEngine implements AutoCloseable {
         store.close();
     }
 
-    private static StateView viewOf(StateStore store, ClusterState state) {
+    private StateView viewOf(ClusterState state) {
         return new StateView(
                 state,
-                new StoredHistory(store, state.revision(), uid -> state.job(uid).isPresent()),
+                new StoredHistory(
+                        store, index, state.revision(), uid -> state.job(uid).isPresent()),
                 state.revision(),
                 state.term());
     }

@@ -3,9 +3,8 @@ package io.surestate.cli.access;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.ListJobsRequest;
-import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListSecretsRequest;
 import io.surestate.api.v1.ListSecretsResponse;
@@ -14,6 +13,7 @@ import io.surestate.api.v1.SecretsGrpc;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.Token;
 import io.surestate.command.connect.Session;
+import io.surestate.command.job.JobPages;
 import io.surestate.command.output.Table;
 import java.util.List;
 import java.util.stream.StreamSupport;
@@ -48,12 +48,12 @@ record OwnedObjects(List<Token> tokens, List<Service> services, List<Job> jobs, 
     }
 
     private static List<Job> jobs(Session session, String principal) {
-        Iterable<ListJobsResponse> pages = session.pages(
-                JobsGrpc.getListJobsMethod(),
-                page -> ListJobsRequest.newBuilder().setPage(page).build(),
-                ListJobsResponse::getPage);
-        return StreamSupport.stream(pages.spliterator(), false)
-                .flatMap(page -> page.getJobsList().stream())
+        ListJobsRequest request = ListJobsRequest.newBuilder()
+                .setFilter(JobFilter.newBuilder().addOwners(principal))
+                .setSummary(true)
+                .build();
+        return new JobPages(session, request)
+                .jobs()
                 .filter(job -> job.getPrincipal().equals(principal) && !job.hasElement())
                 .toList();
     }

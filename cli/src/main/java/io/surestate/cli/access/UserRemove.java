@@ -1,5 +1,6 @@
 package io.surestate.cli.access;
 
+import com.google.common.collect.Lists;
 import io.surestate.api.Names;
 import io.surestate.api.Services;
 import io.surestate.api.Words;
@@ -27,6 +28,8 @@ import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.ConfirmationPrompt;
+import io.surestate.command.job.JobBatches;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,6 +47,8 @@ import picocli.CommandLine.Parameters;
             "  ssctl user remove oidc:bob@example.com --yes"
         })
 public final class UserRemove extends ClusterCommand {
+    private static final String REASON = "its owner was removed";
+
     @Parameters(paramLabel = "NAME", description = "The principal: a Unix account, the name of a token, or oidc:NAME.")
     private String name = "";
 
@@ -98,8 +103,12 @@ public final class UserRemove extends ClusterCommand {
                                 .build()));
         owned.services().forEach(service -> delete(session, service));
         // Newest first, so that no job starts because its dependency was cancelled.
-        for (int i = owned.jobs().size() - 1; i >= 0; i--) {
-            cancel(session, owned.jobs().get(i));
+        List<Job> jobs = Lists.reverse(owned.jobs());
+        JobBatches batches = new JobBatches(session);
+        if (batches.suits(jobs.size())) {
+            batches.cancel(jobs, REASON);
+        } else {
+            jobs.forEach(job -> cancel(session, job));
         }
         owned.secrets()
                 .forEach(secret -> session.call(
@@ -148,7 +157,7 @@ public final class UserRemove extends ClusterCommand {
                     CancelJobRequest.newBuilder()
                             .setHeader(session.inTenant(job.getTenant()).header(""))
                             .setJob(job.getUid())
-                            .setReason("its owner was removed")
+                            .setReason(REASON)
                             .build());
         } catch (SurestateException refused) {
             boolean isOver = refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE;

@@ -1,10 +1,8 @@
 package io.surestate.cli.job;
 
-import io.surestate.api.LabelSelector;
-import io.surestate.api.v1.Job;
+import io.surestate.api.JobFilters;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.api.v1.ListLiveUsageRequest;
@@ -22,6 +20,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import io.surestate.command.input.SelectorOption;
+import io.surestate.command.job.JobPages;
 import io.surestate.command.job.LiveUsages;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputFormat;
@@ -49,6 +48,7 @@ import picocli.CommandLine.Option;
             "  ssctl job list",
             "  ssctl job list --all -o json",
             "  ssctl job list --phase pending -o name",
+            "  ssctl job list --owner alice --since 1d",
             "  ssctl job list --idle=30m",
             "  ssctl job list -w                         the list, then a line for each change"
         })
@@ -65,6 +65,25 @@ public final class JobList extends ClusterCommand {
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only jobs whose names begin with this.")
     private String prefix = "";
+
+    @Option(names = "--owner", split = ",", paramLabel = "NAME", description = "Only jobs of these principals.")
+    private List<String> owners = List.of();
+
+    @Option(names = "--class", split = ",", paramLabel = "CLASS", description = "Only jobs in these partitions.")
+    private List<String> classes = List.of();
+
+    @Option(
+            names = "--node",
+            split = ",",
+            paramLabel = "NODE",
+            description = "Only jobs that have had a task on these nodes.")
+    private List<String> nodes = List.of();
+
+    @Option(
+            names = "--since",
+            paramLabel = "DURATION",
+            description = "Include the jobs that have finished in this much time before now.")
+    private Optional<String> since = Optional.empty();
 
     @Option(
             names = "--idle",
@@ -92,7 +111,17 @@ public final class JobList extends ClusterCommand {
         JobFilter.Builder filter =
                 JobFilter.newBuilder().setNamePrefix(prefix).addAllLabelSelector(selector.conditions());
         phases.forEach(phase -> filter.addPhases(phase(phase)));
-        filter.setTenant(session.tenant());
+        filter.setTenant(session.tenant())
+                .addAllOwners(owners)
+                .addAllPartitions(classes)
+                .addAllNodes(nodes);
+        if (!nodes.isEmpty() && watch.enabled()) {
+            throw CliException.usage("--node: with --watch (expected: one of them)");
+        }
+        since.map(text -> Durations.of("--since", text).toMillis()).ifPresent(age -> {
+            filter.setStartMillis(Math.max(0, Ages.of(session.status()).nowMillis() - age));
+            all = true;
+        });
         Printer printer = printer(output);
         if (idle.isPresent()) {
             printIdle(session, filter, Durations.of("--idle", idle.get()), printer);
@@ -108,7 +137,7 @@ public final class JobList extends ClusterCommand {
 
     private void printIdle(Session session, JobFilter.Builder filter, Duration least, Printer printer) {
         if (all || watch.enabled() || !phases.isEmpty()) {
-            throw CliException.usage("--idle: with --all, --phase or --watch (expected: none of them)");
+            throw CliException.usage("--idle: with --all, --since, --phase or --watch (expected: none of them)");
         }
         Map<String, LiveJobUsage> idleJobs = new HashMap<>();
         LiveUsages.list(
@@ -137,12 +166,13 @@ public final class JobList extends ClusterCommand {
     private void printEachPage(Session session, JobFilter filter, Printer printer) {
         JobTable table = new JobTable();
         boolean none = true;
-        for (ListJobsResponse page : pages(session, filter, all)) {
+        for (ListJobsResponse page : pages(session, filter, all, true)) {
             List<JobRow> jobs = rows(page);
             if (!jobs.isEmpty()) {
                 none = false;
                 printer.many("jobs", resources(jobs), () -> table.page(jobs, Ages.of(session.status())));
             }
+            session.forgetReplies();
             if (context.out().checkError()) {
                 // Still exit code 0: scripts pipe lists into head and grep -q.
                 break;
@@ -163,22 +193,21 @@ public final class JobList extends ClusterCommand {
     private static Listed list(Session session, JobFilter filter, boolean finished) {
         List<JobRow> jobs = new ArrayList<>();
         long revision = 0;
-        for (ListJobsResponse page : pages(session, filter, finished)) {
+        for (ListJobsResponse page : pages(session, filter, finished, false)) {
             jobs.addAll(rows(page));
             revision = page.getRevision();
         }
         return new Listed(jobs, revision);
     }
 
-    private static Iterable<ListJobsResponse> pages(Session session, JobFilter filter, boolean finished) {
-        return session.pages(
-                JobsGrpc.getListJobsMethod(),
-                page -> ListJobsRequest.newBuilder()
+    private static JobPages pages(Session session, JobFilter filter, boolean finished, boolean summary) {
+        return new JobPages(
+                session,
+                ListJobsRequest.newBuilder()
                         .setFilter(filter)
                         .setIncludeFinished(finished)
-                        .setPage(page)
-                        .build(),
-                ListJobsResponse::getPage);
+                        .setSummary(summary)
+                        .build());
     }
 
     private static List<JobRow> rows(ListJobsResponse page) {
@@ -204,6 +233,7 @@ public final class JobList extends ClusterCommand {
         WatchFilter jobs = WatchFilter.newBuilder()
                 .setJobs(true)
                 .setNodes(true)
+                .setJobSummaries(output.format() == OutputFormat.TABLE && filter.getPartitionsCount() == 0)
                 .setTenant(filter.getTenant())
                 .build();
 
@@ -217,16 +247,9 @@ public final class JobList extends ClusterCommand {
                 () -> watchLoop.retry(() -> list(session, filter, false)).jobs());
         watchLoop.each(request, batch -> {
             Ages ages = new Ages(batch.timeMillis(), watchLoop.wallOffsetMillis());
-            changes.after(batch.events(), job -> fits(job, filter))
+            changes.after(batch.events(), JobFilters.of(filter))
                     .forEach(row -> printer.next(row.resource(), () -> table.line(row, ages)));
         });
-    }
-
-    private static boolean fits(Job job, JobFilter filter) {
-        return job.getName().startsWith(filter.getNamePrefix())
-                && LabelSelector.of(filter.getLabelSelectorList()).matches(job)
-                && (filter.getPhasesCount() == 0
-                        || filter.getPhasesList().contains(job.getStatus().getPhase()));
     }
 
     private static JobPhase phase(String text) {

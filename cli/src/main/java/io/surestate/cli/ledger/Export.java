@@ -21,6 +21,7 @@ import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
+import io.surestate.command.job.JobPages;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
@@ -62,17 +63,18 @@ public final class Export extends ClusterCommand {
                 since == null ? Long.MAX_VALUE : Durations.of("--since", since).toMillis();
         Printer printer = new Printer(context.out(), OutputFormat.JSON);
         long endedAfter = age == Long.MAX_VALUE ? 1 : Ages.of(session.status()).nowMillis() - age;
-        ListJobsRequest.Builder request = ListJobsRequest.newBuilder()
+        ListJobsRequest request = ListJobsRequest.newBuilder()
+                .setSummary(true)
                 .setFilter(JobFilter.newBuilder()
+                        .setStartMillis(Math.max(0, endedAfter))
                         .addPhases(JobPhase.JOB_PHASE_SUCCEEDED)
                         .addPhases(JobPhase.JOB_PHASE_FAILED)
                         .addPhases(JobPhase.JOB_PHASE_CANCELLED))
-                .setIncludeFinished(true);
-        for (ListJobsResponse reply : session.pages(
-                JobsGrpc.getListJobsMethod(), page -> request.setPage(page).build(), ListJobsResponse::getPage)) {
-            reply.getJobsList().stream()
-                    .filter(job -> job.getStatus().getFinishedMillis() >= endedAfter)
-                    .forEach(job -> printer.next(whole(session, job), job::getUid));
+                .setIncludeFinished(true)
+                .build();
+        for (ListJobsResponse reply : new JobPages(session, request)) {
+            reply.getJobsList().forEach(job -> printer.next(whole(session, job), job::getUid));
+            session.forgetReplies();
         }
         if (!ReleasedAllocations.each(
                 session, endedAfter, changes -> printer.next(allocation(changes), changes.get(0)::getId))) {

@@ -128,6 +128,11 @@ final class Dispatcher {
         }
 
         @Override
+        public void release(long bytes) {
+            share.release(bytes);
+        }
+
+        @Override
         public boolean attach() {
             return Dispatcher.this.attach(this);
         }

@@ -36,6 +36,12 @@ final class MemoryBudget {
             }
         }
 
+        void release(long bytes) {
+            synchronized (MemoryBudget.this) {
+                add(-Math.min(bytes, taken));
+            }
+        }
+
         private void add(long bytes) {
             taken += bytes;
             total += bytes;
@@ -45,9 +51,7 @@ final class MemoryBudget {
 
         @Override
         public void close() {
-            synchronized (MemoryBudget.this) {
-                add(-taken);
-            }
+            release(Long.MAX_VALUE);
         }
     }
 

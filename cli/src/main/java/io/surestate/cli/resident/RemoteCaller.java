@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -29,6 +30,7 @@ final class RemoteCaller implements Caller {
     private final Host host;
     private final Slot slot;
     private final CommandState state;
+    private final AtomicLong replyBytes = new AtomicLong();
 
     RemoteCaller(ClientRequest request, ClientStreams streams, CommandThreads threads, Host host, Slot slot) {
         this.request = request;
@@ -176,8 +178,14 @@ final class RemoteCaller implements Caller {
             // A command that changes many jobs drops each reply before it gets the next.
             if (state.canStartOver() || method.startsWith("List")) {
                 take(bytes);
+                replyBytes.addAndGet(state.isAttachable() ? 0 : bytes);
             }
         });
+    }
+
+    @Override
+    public void forgetReplies() {
+        slot.release(replyBytes.getAndSet(0));
     }
 
     @Override

@@ -12,6 +12,9 @@ interface Slot {
     /** Counts bytes that the command takes in; false beyond a limit. */
     boolean take(long bytes);
 
+    /** Stops counting bytes that the command has taken in and no longer holds. */
+    void release(long bytes);
+
     /** Makes the command one of those that stay attached to a job, which hold up no other; false if there are too many. */
     boolean attach();
 

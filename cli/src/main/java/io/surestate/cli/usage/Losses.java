@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The statement of {@code ssctl usage --losses}. */
 record Losses(CliContext context, Session session, Usage.Format format) {
+    /** The server reads the history of the whole period for one reply. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     /** Prints that of the period {@code since} before {@code now}, and returns the exit code. */
     int show(Usage.@Nullable Rows by, String since, long now) {
         long length = Durations.of("--since", since).toMillis();
@@ -36,7 +39,8 @@ record Losses(CliContext context, Session session, Usage.Format format) {
                         .setStartMillis(Math.max(0, now - length))
                         .setEndMillis(now)
                         .setLimit(rows.isEmpty() ? 0 : LossLimits.SHARES_MAX)
-                        .build());
+                        .build(),
+                PATIENCE);
         switch (format) {
             case TABLE ->
                 context.out()

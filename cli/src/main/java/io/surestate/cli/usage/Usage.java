@@ -100,6 +100,7 @@ public final class Usage extends ClusterCommand {
                 page -> request.setPage(page).build(),
                 ListUsageResponse::getPage)) {
             reply.getJobsList().forEach(totals::add);
+            session.forgetReplies();
             incomplete |= reply.getIncomplete();
             reply.getRemoteJobsList()
                     .forEach(job -> elsewhere

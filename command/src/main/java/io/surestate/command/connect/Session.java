@@ -175,6 +175,11 @@ public final class Session implements AutoCloseable {
                 Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
     }
 
+    /** Announces that the command no longer holds the replies that it has got. */
+    public void forgetReplies() {
+        hooks.caller().forgetReplies();
+    }
+
     /** Returns the timeout of each call. */
     public Duration timeout() {
         return timeout;

@@ -1,5 +1,7 @@
 package io.surestate.command.job;
 
+import com.google.common.collect.Iterators;
+import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
@@ -18,31 +20,41 @@ import io.surestate.api.v1.ListJobEventsResponse;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.Task;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.client.SurestateException;
 import io.surestate.command.connect.Session;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
-/** Finds jobs by their ids, and reads their events and allocations. Not thread-safe. */
+/** Finds and lists jobs, and reads their tasks, events and allocations. Lists have summaries. Not thread-safe. */
 public final class JobLookup {
     private static final int SEARCHED_JOBS_MAX = 20_000;
+    private static final int TASK_LISTS_PER_REQUEST = 200;
 
     private final Session session;
 
-    /** This maps uids to tenants. It is filled when an id is not found in the caller's own tenant. */
+    /** This maps uids to tenants. It is filled when an old server does not find an id in the caller's own tenant. */
     private final Map<String, String> tenants = new HashMap<>();
 
     /** This has the reasons of the jobs that were read so far, by uid. */
     private final Map<String, WaitReason> waitReasons = new HashMap<>();
 
-    private boolean listsWaitReasons;
+    /** This has the tasks that were read so far, by the uid of their job. */
+    private final Map<String, List<Task>> tasks = new HashMap<>();
+
+    /** These listed jobs have started, and their tasks have not been read. */
+    private final Set<String> withUnreadTasks = new LinkedHashSet<>();
+
+    private final ListJobsRequest.Builder lists = ListJobsRequest.newBuilder().setSummary(true);
 
     public JobLookup(Session session) {
         this.session = session;
@@ -50,12 +62,30 @@ public final class JobLookup {
 
     /** Makes its lists ask why jobs wait. Only the leader can answer those. */
     public void includeWaitReasons() {
-        listsWaitReasons = true;
+        lists.setIncludeWaitReasons(true);
+    }
+
+    /** Makes its lists keep these variables of each job. */
+    public void includeVariables(List<String> names) {
+        lists.addAllVariables(names);
     }
 
     /** Returns what a job waited for when it was last read, or nothing if the server did not say. */
     public Optional<WaitReason> waitReason(Job job) {
         return Optional.ofNullable(waitReasons.get(job.getUid()));
+    }
+
+    /** Records that an element without a job of its own waits for what its array waits for. */
+    void shareWaitReason(Job array, Job element) {
+        waitReason(array).ifPresent(reason -> waitReasons.put(element.getUid(), reason));
+    }
+
+    /** Drops what it knows of the jobs that were read so far, so that a long list holds little memory. */
+    public void forget() {
+        waitReasons.clear();
+        tasks.clear();
+        withUnreadTasks.clear();
+        session.forgetReplies();
     }
 
     /** Finds a job by number, name or uid. As in lists, a number may mean a job of any tenant that the caller reads. */
@@ -64,14 +94,25 @@ public final class JobLookup {
         return find(session.tenant(), uid).or(() -> tenantOf(uid).flatMap(tenant -> find(tenant, uid)));
     }
 
-    private Optional<String> tenantOf(String uid) {
-        if (!session.tenant().isEmpty()) {
-            return Optional.empty();
+    private Optional<String> tenantOf(String id) {
+        String uid = id.replaceFirst("_[0-9]+$", "");
+        if (session.tenant().isEmpty() && tenants.isEmpty()) {
+            ListJobsRequest request = ListJobsRequest.newBuilder()
+                    .setFilter(JobFilter.newBuilder().addUids(uid))
+                    .setIncludeFinished(true)
+                    .setSummary(true)
+                    .build();
+            for (ListJobsResponse page : new JobPages(session, request).unfiltered()) {
+                if (page.getIndexed()) {
+                    return page.getJobsList().stream().findFirst().map(Job::getTenant);
+                }
+                page.getJobsList().forEach(job -> tenants.put(job.getUid(), job.getTenant()));
+                if (tenants.size() >= SEARCHED_JOBS_MAX) {
+                    break;
+                }
+            }
         }
-        if (tenants.isEmpty()) {
-            list("", true).limit(SEARCHED_JOBS_MAX).forEach(job -> tenants.put(job.getUid(), job.getTenant()));
-        }
-        return Optional.ofNullable(tenants.get(uid.replaceFirst("_[0-9]+$", "")));
+        return Optional.ofNullable(tenants.get(uid));
     }
 
     public Optional<GetJobResponse> find(String tenant, String uid) {
@@ -82,6 +123,7 @@ public final class JobLookup {
             if (reply.hasWaitReason()) {
                 waitReasons.put(reply.getJob().getUid(), reply.getWaitReason());
             }
+            tasks.put(reply.getJob().getUid(), reply.getTasksList());
             return Optional.of(reply);
         } catch (SurestateException refused) {
             if (refused.code() == ErrorCode.ERROR_CODE_NOT_FOUND) {
@@ -91,27 +133,81 @@ public final class JobLookup {
         }
     }
 
-    /** Returns the live jobs, then finished ones, newest first. Pages are fetched as the stream is consumed. */
-    public Stream<Job> list(String namePrefix, boolean finishedToo) {
-        ListJobsRequest.Builder request = ListJobsRequest.newBuilder()
-                .setFilter(JobFilter.newBuilder().setTenant(session.tenant()).setNamePrefix(namePrefix))
-                .setIncludeFinished(finishedToo)
-                .setIncludeWaitReasons(listsWaitReasons);
-        return StreamSupport.stream(
-                        session.pages(
-                                        JobsGrpc.getListJobsMethod(),
-                                        page -> request.setPage(page).build(),
-                                        ListJobsResponse::getPage)
-                                .spliterator(),
-                        false)
-                .flatMap(this::jobsOf);
+    /** Returns the live jobs that pass a filter, oldest first, and on request then the finished ones, newest first. */
+    public List<Job> list(JobFilter.Builder filter, boolean finishedToo) {
+        List<Job> jobs = new ArrayList<>();
+        pages(filter, finishedToo, false).forEachRemaining(jobs::addAll);
+        return jobs;
     }
 
-    private Stream<Job> jobsOf(ListJobsResponse page) {
-        for (int i = 0; i < page.getWaitReasonsCount(); i++) {
-            waitReasons.put(page.getJobs(i).getUid(), page.getWaitReasons(i));
+    /**
+     * Returns the jobs of {@link #list} a page at a time.
+     *
+     * @param oldestFirst asks for one order of live and finished jobs
+     */
+    public Iterator<List<Job>> pages(JobFilter.Builder filter, boolean finishedToo, boolean oldestFirst) {
+        ListJobsRequest request =
+                request(filter, finishedToo).setOldestFirst(oldestFirst).build();
+        return Iterators.transform(new JobPages(session, request).iterator(), this::jobsOf);
+    }
+
+    /** Returns the elements of an array that are jobs. */
+    public List<Job> elements(Job array, boolean finishedToo) {
+        return list(JobFilter.newBuilder().addArrayUids(array.getUid()).setNamePrefix(array.getName()), finishedToo);
+    }
+
+    /** Returns the jobs with these uids, or none if the server cannot select them. */
+    List<Job> withUids(List<String> uids, boolean includeTasks) {
+        ListJobsRequest request = request(JobFilter.newBuilder().addAllUids(uids), true)
+                .setOldestFirst(true)
+                .setIncludeTasks(includeTasks)
+                .setIncludeWaitReasons(lists.getIncludeWaitReasons() && !includeTasks)
+                .build();
+        List<Job> jobs = new ArrayList<>();
+        for (ListJobsResponse page : new JobPages(session, request).unfiltered()) {
+            if (!page.getIndexed()) {
+                break;
+            }
+            jobs.addAll(jobsOf(page));
         }
-        return page.getJobsList().stream();
+        return jobs;
+    }
+
+    private ListJobsRequest.Builder request(JobFilter.Builder filter, boolean finishedToo) {
+        return lists.clone()
+                .setFilter(filter.clone().setTenant(session.tenant()))
+                .setIncludeFinished(finishedToo);
+    }
+
+    private List<Job> jobsOf(ListJobsResponse page) {
+        for (int i = 0; i < page.getJobsCount(); i++) {
+            Job job = page.getJobs(i);
+            if (i < page.getWaitReasonsCount()) {
+                waitReasons.put(job.getUid(), page.getWaitReasons(i));
+            }
+            if (i < page.getTasksCount()) {
+                tasks.put(job.getUid(), page.getTasks(i).getTasksList());
+            } else if (page.getIndexed() && !JobGates.hasNeverStarted(job)) {
+                tasks.remove(job.getUid());
+                withUnreadTasks.add(job.getUid());
+            }
+        }
+        return page.getJobsList();
+    }
+
+    /** Returns the last attempt of each of the job's tasks. One request also fetches those of other jobs that were listed. */
+    public List<Task> tasks(Job job) {
+        String uid = job.getUid();
+        if (!tasks.containsKey(uid) && withUnreadTasks.remove(uid)) {
+            List<String> batch = Stream.concat(Stream.of(uid), withUnreadTasks.stream())
+                    .limit(TASK_LISTS_PER_REQUEST)
+                    .toList();
+            batch.forEach(withUnreadTasks::remove);
+            withUids(batch, true);
+        }
+        return Optional.ofNullable(tasks.get(uid))
+                .or(() -> find(job.getTenant(), uid).map(GetJobResponse::getTasksList))
+                .orElse(List.of());
     }
 
     /** Returns the constraint that keeps a pending job from starting. It is empty if the leader cannot say now. */

@@ -41,8 +41,7 @@ public record Requeues(Session session, JobLookup jobs) {
         if (!job.getStatus().hasArray()) {
             return List.of(job.getUid());
         }
-        IndexSet live = IndexSet.of(jobs.list(job.getName(), false)
-                .filter(other -> other.getElement().getArrayUid().equals(job.getUid()))
+        IndexSet live = IndexSet.of(jobs.elements(job, false).stream()
                 .mapToInt(element -> element.getElement().getIndex()));
         IndexSet finished = IndexSet.parse(job.getSpec().getArray().getIndices())
                 .minus(IndexSet.parse(job.getStatus().getArray().getQueued()))

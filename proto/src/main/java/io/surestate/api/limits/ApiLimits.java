@@ -34,6 +34,21 @@ public interface ApiLimits {
 
     int OUTCOME_BYTES_MAX = 64 << 10;
 
+    /** One request cancels or updates at most this many jobs. */
+    int JOBS_PER_REQUEST_MAX = 500;
+
+    /** At most this many of those may be ranges, since each takes time in proportion to its array. */
+    int RANGES_PER_REQUEST_MAX = 20;
+
+    /** A field of a job filter has at most this many values. */
+    int FILTER_VALUES_MAX = 1_000;
+
+    /** A summary of jobs keeps at most this many variables. */
+    int SUMMARY_VARIABLES_MAX = 64;
+
+    /** A page of summaries ends at this size, so that a process can read many lists at once. */
+    int SUMMARY_PAGE_BYTES_MAX = 384 << 10;
+
     int PAGE_SIZE_DEFAULT = 500;
 
     int PAGE_SIZE_MAX = 5_000;
@@ -41,8 +56,9 @@ public interface ApiLimits {
     /** Bytes after which a page takes no further item: with the last one it stays below the 4 MiB that gRPC clients take by default. */
     int PAGE_BYTES_MAX = 2 << 20;
 
-    /** Views that lists may be pinned to. */
-    int PINNED_VIEWS_MAX = 64;
+    /** Lists may be pinned to this many views. Beyond it, the principal with the most loses one. */
+    int PINNED_VIEWS_MAX = 1_024;
 
+    /** A view stays pinned for this long after the last page that was read from it. */
     long PINNED_VIEW_MILLIS_MAX = 60_000;
 }

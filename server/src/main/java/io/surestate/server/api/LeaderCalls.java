@@ -64,9 +64,15 @@ public final class LeaderCalls {
 
     /** Sends a unary request to the leader. Fails with {@link Refused} if none is known or the request was forwarded already. */
     public <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request) {
+        return unary(method, request, RequestDeadline.remainingMillis());
+    }
+
+    /** Sends a request as {@link #unary(MethodDescriptor, Object)} does, with a timeout of its own. */
+    public <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request, long timeoutMillis) {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
         String leader = log.leadership().leaderId().orElse("unknown");
         CompletableFuture<R> answer = new CompletableFuture<>();
-        FutureReply.to(leaderChannel(), method, options(), request).whenComplete((reply, failure) -> {
+        FutureReply.to(leaderChannel(), method, options, request).whenComplete((reply, failure) -> {
             if (failure == null) {
                 answer.complete(reply);
             } else {
@@ -140,10 +146,6 @@ public final class LeaderCalls {
                                 + (hint.isEmpty() ? ", none known yet" : ", " + hint) + ")")
                 .setLeaderHint(hint)
                 .build());
-    }
-
-    private static CallOptions options() {
-        return CallOptions.DEFAULT.withDeadlineAfter(RequestDeadline.remainingMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Remembers, for the length of a call, that another server sent it on. */

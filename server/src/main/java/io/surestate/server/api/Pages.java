@@ -3,95 +3,95 @@ package io.surestate.server.api;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.PageInfo;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
-import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Base64;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/**
- * Keeps every page of one list at one revision: a token names the view of the first page and the last key that was shown. The newest
- * {@link ApiLimits#PINNED_VIEWS_MAX} views that lists began at are kept, each for {@link ApiLimits#PINNED_VIEW_MILLIS_MAX}, or until memory
- * runs short: an old view may hold many jobs that ended since. Thread-safe.
- */
+/** Keeps every page of one list at one revision: a token names a {@link PinnedViews pinned view} and the last key that was shown. Thread-safe. */
 public final class Pages {
-    private final Reads reads;
-    private final LongSupplier monotonicNanos;
-    private final Object lock = new Object();
-    private final Deque<Pinned> pinned = new ArrayDeque<>();
+    /** A token has the revision of its view, that of the first page if it differs, and the key. */
+    private static final Pattern TOKEN = Pattern.compile("(?s)([0-9]{1,18})(?::([0-9]{1,18}))?/(.*)");
 
-    private record Pinned(long revision, SoftReference<StateView> view, long sinceNanos) {
-        private boolean cleared() {
-            return view.get() == null;
+    private final Reads reads;
+    private final PinnedViews pinned;
+
+    /**
+     * Says where a page starts.
+     *
+     * @param afterKey is empty for the first page
+     * @param revision is that of the first page, which every reply names
+     * @param principal is that of the caller
+     */
+    public record Start(StateView view, String afterKey, int size, long revision, String principal) {
+        /** Returns the page information of a last page. */
+        public PageInfo.Builder last() {
+            return PageInfo.newBuilder().setContinued(view.revision() != revision);
         }
     }
-
-    /** Where a page starts: after this key of this view. An empty key = from the beginning. */
-    public record Start(StateView view, String afterKey, int size) {}
 
     public Pages(Reads reads, LongSupplier monotonicNanos) {
         this.reads = reads;
-        this.monotonicNanos = monotonicNanos;
+        this.pinned = new PinnedViews(monotonicNanos);
     }
 
+    /** Finds the start of a page. It refuses a token whose view is gone. */
     public CompletableFuture<Start> start(ReadOptions options, PageRequest page) {
-        int size = size(page);
-        return page.getToken().isEmpty()
-                ? reads.view(options).thenApply(view -> new Start(view, "", size))
-                : CompletableFuture.completedFuture(resume(page.getToken(), size));
+        return start(options, page, revision -> {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_PAGE_TOKEN_EXPIRED,
+                    "page.token: of revision " + revision + " (expected: used on the server that gave it, within "
+                            + ApiLimits.PINNED_VIEW_MILLIS_MAX / 1000 + " s; begin the list again)");
+        });
     }
 
-    /** Token for the page after this key; pins the view. */
-    public String next(Start start, String lastKey) {
-        synchronized (lock) {
-            forgetOld();
-            if (pinned.stream().noneMatch(pin -> pin.revision == start.view().revision())) {
-                if (pinned.size() >= ApiLimits.PINNED_VIEWS_MAX) {
-                    pinned.removeFirst();
-                }
-                pinned.addLast(new Pinned(
-                        start.view().revision(), new SoftReference<>(start.view()), monotonicNanos.getAsLong()));
-            }
+    /** Finds the start of a page, in a newer view if that of the token is gone. It suits lists whose items keep their keys. */
+    public CompletableFuture<Start> startOrContinue(ReadOptions options, PageRequest page) {
+        return start(
+                options,
+                page,
+                revision -> reads.view(
+                        ReadOptions.newBuilder().setMinRevision(revision).build()));
+    }
+
+    private CompletableFuture<Start> start(
+            ReadOptions options, PageRequest page, LongFunction<CompletableFuture<StateView>> instead) {
+        int size = size(page);
+        String principal = Callers.current().getPrincipal();
+        if (page.getToken().isEmpty()) {
+            return reads.view(options).thenApply(view -> new Start(view, "", size, view.revision(), principal));
         }
-        String token = start.view().revision() + "/" + lastKey;
+        Matcher token = TOKEN.matcher(decode(page.getToken()));
+        if (!token.matches()) {
+            throw badToken(page.getToken());
+        }
+        long revision = Long.parseLong(token.group(1));
+        long first = token.group(2) == null ? revision : Long.parseLong(token.group(2));
+        return pinned.find(revision)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> instead.apply(revision))
+                .thenApply(view -> new Start(view, token.group(3), size, first, principal));
+    }
+
+    /** Returns the token for the page after this key, and pins the view. */
+    public String next(Start start, String lastKey) {
+        pinned.pin(start.principal(), start.view());
+        long revision = start.view().revision();
+        String token = revision + (revision == start.revision() ? "" : ":" + start.revision()) + "/" + lastKey;
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token.getBytes(StandardCharsets.UTF_8));
     }
 
-    private Start resume(String token, int size) {
-        String[] parts = decode(token).split("/", 2);
-        long revision;
-        try {
-            revision = Long.parseLong(parts[0]);
-        } catch (NumberFormatException foreign) {
-            throw badToken(token);
-        }
-        if (parts.length != 2) {
-            throw badToken(token);
-        }
-        synchronized (lock) {
-            forgetOld();
-            return pinned.stream()
-                    .filter(pin -> pin.revision == revision)
-                    .findFirst()
-                    .map(pin -> pin.view.get())
-                    .map(view -> new Start(view, parts[1], size))
-                    .orElseThrow(() -> Refused.of(
-                            ErrorCode.ERROR_CODE_PAGE_TOKEN_EXPIRED,
-                            "page.token: of revision " + revision
-                                    + " (expected: used on the server that gave it, within "
-                                    + ApiLimits.PINNED_VIEW_MILLIS_MAX / 1000 + " s; begin the list again)"));
-        }
-    }
-
-    private void forgetOld() {
-        long now = monotonicNanos.getAsLong();
-        pinned.removeIf(pin -> pin.cleared() || now - pin.sinceNanos > ApiLimits.PINNED_VIEW_MILLIS_MAX * 1_000_000);
+    /** Returns the page information of a page that ends with this key, and pins the view. */
+    public PageInfo.Builder endingAt(Start start, String lastKey) {
+        return start.last().setNextPageToken(next(start, lastKey));
     }
 
     private static int size(PageRequest page) {

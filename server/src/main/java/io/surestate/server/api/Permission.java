@@ -34,9 +34,9 @@ public enum Permission {
             "Requests/GetOutcome Requests/AcknowledgeOutcomes Commands/StreamCommands"),
     JOBS(
             "admin user member",
-            "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
+            "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/UpdateJobs Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
     SECRETS("admin user member", "Secrets/SetSecret Secrets/DeleteSecret"),
-    CANCEL("admin operator user member", "Jobs/CancelJob"),
+    CANCEL("admin operator user member", "Jobs/CancelJob Jobs/CancelJobs"),
     REQUEUE("admin user member", "Jobs/RequeueJob"),
     EXEC("admin user member", "Jobs/Exec"),
     PLANS(

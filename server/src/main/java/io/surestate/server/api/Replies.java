@@ -2,6 +2,7 @@ package io.surestate.server.api;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -24,20 +26,41 @@ import org.slf4j.LoggerFactory;
 public final class Replies {
     private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
+    private static final Refused UNCONFIRMED = Refused.of(
+            ErrorCode.ERROR_CODE_UNAVAILABLE,
+            "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
+
     private Replies() {}
 
     /** Answers a read: when time runs out nothing was changed. */
     public static <R> void read(StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
-        Refused late = Refused.of(
-                ErrorCode.ERROR_CODE_UNAVAILABLE,
-                "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
-        send(caller, work, late, failure -> toGrpc(failure, late));
+        send(caller, () -> inTime(work.get()), UNCONFIRMED, failure -> toGrpc(failure, UNCONFIRMED));
+    }
+
+    /**
+     * Answers a read that may take long once it has its view. Only the wait for the view is blamed on the quorum.
+     *
+     * @param work runs as a part of the call, and must end by itself, as that of a {@link ReadPool} does
+     */
+    public static <V, R> void longRead(
+            StreamObserver<R> caller, Supplier<CompletableFuture<V>> view, Function<V, CompletableFuture<R>> work) {
+        Context call = Context.current();
+        send(
+                caller,
+                () -> inTime(view.get()).thenComposeAsync(work, call.fixedContextExecutor(Runnable::run)),
+                UNCONFIRMED,
+                failure -> toGrpc(failure, UNCONFIRMED));
+    }
+
+    /** It returns a copy, so that running out of time does not complete what others may share. */
+    private static <R> CompletableFuture<R> inTime(CompletableFuture<R> answer) {
+        return answer.copy().orTimeout(RequestDeadline.remainingMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Answers a mutation. Once it is under way, anything but a verdict means that it may have taken effect. */
     public static <R> void mutation(Message request, StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
         Refused late = Refused.outcomeUnknown("commit: not confirmed in time (expected: a quorum)");
-        send(caller, work, late, failure -> {
+        send(caller, () -> inTime(work.get()), late, failure -> {
             ErrorDetail.Builder detail = ofMutation(cause(failure), late).toBuilder();
             if (detail.getOutcomeUnknown()) {
                 detail.setRequestId(requestId(request));
@@ -58,17 +81,14 @@ public final class Replies {
             caller.onError(toGrpc(refused, late));
             return;
         }
-        // A copy, so that running out of time does not complete what others may share.
-        answer.copy()
-                .orTimeout(RequestDeadline.remainingMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((reply, failure) -> {
-                    if (failure == null) {
-                        caller.onNext(reply);
-                        caller.onCompleted();
-                    } else {
-                        caller.onError(underWay.apply(failure));
-                    }
-                });
+        answer.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                caller.onNext(reply);
+                caller.onCompleted();
+            } else {
+                caller.onError(underWay.apply(failure));
+            }
+        });
     }
 
     private static ErrorDetail ofMutation(Throwable cause, Refused late) {

@@ -11,6 +11,9 @@ public final class RequestDeadline {
     /** Without a quorum every request is answered within this time. */
     public static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
+    /** A read that a quorum has confirmed may go on for this long. */
+    private static final Duration LONG_READ_MAX = Duration.ofMinutes(5);
+
     private static final long WAY_BACK_MILLIS = 50;
 
     private static final Context.Key<Deadline> OF_COMMAND = Context.key("surestate-command-deadline");
@@ -37,9 +40,18 @@ public final class RequestDeadline {
 
     /** Reads the deadline of the call that this thread works on. */
     public static long remainingMillis() {
+        return remainingMillis(WAIT_MAX.toMillis());
+    }
+
+    /** Returns the time for a read that needs no more quorum. */
+    public static long longReadMillis() {
+        return remainingMillis(LONG_READ_MAX.toMillis());
+    }
+
+    private static long remainingMillis(long ours) {
         Deadline ofCommand = OF_COMMAND.get();
         Deadline deadline = ofCommand != null ? ofCommand : Context.current().getDeadline();
-        long ours = WAIT_MAX.toMillis();
+
         if (deadline == null) {
             return ours;
         }

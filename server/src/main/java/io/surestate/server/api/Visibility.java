@@ -34,11 +34,19 @@ public record Visibility(Identity caller) {
         return caller.getJobVisibility() == JobVisibility.JOB_VISIBILITY_OWN && !hasAccessTo(owner);
     }
 
+    /** Returns whether the caller sees the jobs of other principals at all. */
+    public boolean showsAllOwners() {
+        return !isMember() || caller.getJobVisibility() != JobVisibility.JOB_VISIBILITY_OWN;
+    }
+
+    /** Returns whether the caller sees the queue and allocations of every tenant. */
+    public boolean showsAllTenants() {
+        return !isMember() || (isLoginMember() && caller.getJobVisibility() == JobVisibility.JOB_VISIBILITY_ALL);
+    }
+
     /** Whether the caller sees this tenant's queue and allocations. */
     public boolean showsTenant(String tenant) {
-        return !isMember()
-                || tenants().contains(tenant)
-                || (isLoginMember() && caller.getJobVisibility() == JobVisibility.JOB_VISIBILITY_ALL);
+        return showsAllTenants() || tenants().contains(tenant);
     }
 
     public boolean shows(Job job) {

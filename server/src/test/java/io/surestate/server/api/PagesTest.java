@@ -3,14 +3,18 @@ package io.surestate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Context;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,13 +28,41 @@ class PagesTest {
     private final Pages pages =
             new Pages(new Reads(server.core().applyLoop().views(), server.core().readIndex()), () -> nanos);
 
+    private static <T> T as(String principal, Supplier<T> call) {
+        Context caller = Callers.with(
+                Context.current(), Identity.newBuilder().setPrincipal(principal).build());
+        Context previous = caller.attach();
+        try {
+            return call.get();
+        } finally {
+            caller.detach(previous);
+        }
+    }
+
     private Pages.Start first() {
-        return pages.start(STALE, PageRequest.getDefaultInstance()).join();
+        return first("alice");
+    }
+
+    private Pages.Start first(String principal) {
+        return as(
+                principal,
+                () -> pages.start(STALE, PageRequest.getDefaultInstance()).join());
+    }
+
+    private Pages.Start goOn(String token) {
+        return as(
+                "alice",
+                () -> pages.startOrContinue(
+                                STALE, PageRequest.newBuilder().setToken(token).build())
+                        .join());
     }
 
     private Pages.Start resume(String token) {
-        return pages.start(STALE, PageRequest.newBuilder().setToken(token).build())
-                .join();
+        return as(
+                "alice",
+                () -> pages.start(
+                                STALE, PageRequest.newBuilder().setToken(token).build())
+                        .join());
     }
 
     private void expectRefused(String token, ErrorCode code) {
@@ -59,13 +91,43 @@ class PagesTest {
     }
 
     @Test
-    void theOldestViewMakesRoomForTheNewest() {
+    void eachPageRenewsTheView() {
+        Pages.Start start = first();
+        server.submit(LoneServer.job("later", 1, 100));
+        for (int page = 0; page < 3; page++) {
+            String token = pages.next(start, "k");
+            nanos += (ApiLimits.PINNED_VIEW_MILLIS_MAX - 1) * 1_000_000;
+
+            assertThat(resume(token).view()).isSameAs(start.view());
+        }
+    }
+
+    @Test
+    void aListThatMayGoesOnInANewerViewAndKeepsItsFirstRevision() {
+        Pages.Start first = first();
+        String token = pages.next(first, "k");
+        server.submit(LoneServer.job("later", 1, 100));
+        nanos += (ApiLimits.PINNED_VIEW_MILLIS_MAX + 1) * 1_000_000;
+
+        Pages.Start third = goOn(pages.next(goOn(token), "l"));
+
+        assertThat(third.view().revision()).isGreaterThan(first.revision());
+        assertThat(third.revision()).isEqualTo(first.revision());
+        assertThat(List.of(first.last().getContinued(), third.last().getContinued()))
+                .containsExactly(false, true);
+    }
+
+    @Test
+    void aPrincipalWithTooManyListsLosesOnlyItsOwnOldestView() {
+        String ofBob = pages.next(first("bob"), "k");
+        server.submit(LoneServer.job("between", 1, 100));
         String oldest = pages.next(first(), "k");
         for (int i = 0; i < ApiLimits.PINNED_VIEWS_MAX; i++) {
             server.submit(LoneServer.job("job-" + i, 1, 100));
             pages.next(first(), "k");
         }
         expectRefused(oldest, ErrorCode.ERROR_CODE_PAGE_TOKEN_EXPIRED);
+        assertThat(resume(ofBob).afterKey()).isEqualTo("k");
     }
 
     @Test

@@ -2,19 +2,24 @@ package io.surestate.slurm.batch;
 
 import io.surestate.api.AgentFeatures;
 import io.surestate.api.ConfigResources;
+import io.surestate.api.JobFilters;
 import io.surestate.api.NodeAccounts;
 import io.surestate.api.Roles;
+import io.surestate.api.SubmitterIds;
 import io.surestate.api.Text;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.client.SurestateException;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
 import io.surestate.command.cluster.ClusterLevel;
@@ -41,6 +46,10 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private static final int ACCOUNTS_BYTES_MAX = 1 << 20;
 
+    /** These variables tell a job's partition, its submitter and its components, so lists keep them. */
+    private static final List<String> LISTED_VARIABLES =
+            List.of(JobFilters.PARTITION_VARIABLE, SubmitterIds.VARIABLE, "SLURM_HET_SIZE", "SLURM_JOB_NAME");
+
     private final Session session;
     private final Caller caller;
     private final JobLookup jobs;
@@ -60,6 +69,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         this.session = session;
         this.caller = context.caller();
         this.jobs = new JobLookup(session);
+        jobs.includeVariables(LISTED_VARIABLES);
         this.localUser = caller.account().userName(context.environment());
         this.accounts = Optional.ofNullable(context.environment().get(NodeAccounts.VARIABLE))
                 .map(file -> readAccounts(context.caller(), file));
@@ -88,29 +98,38 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     }
 
     public static String nameOf(Job job) {
-        return SbatchJob.annotation(job, SbatchJob.JOB_NAME)
-                .orElse(job.hasElement() ? job.getElement().getArrayName() : job.getName());
+        return JobFilters.slurmName(job);
     }
 
     /** Returns the job's user as Slurm's commands show it: in a hook its account on that node, and otherwise its owner. */
     public String userOf(Job job) {
-        return accounts.flatMap(node -> node.of(job).stream().findFirst()).orElseGet(() -> ownerOf(job));
+        return accounts.flatMap(node -> node.of(job).stream().findFirst()).orElseGet(() -> JobFilters.owner(job));
     }
 
-    /** Returns the principal or, without authentication, the account that called sbatch. */
-    private static String ownerOf(Job job) {
-        return isAnonymous(job)
-                ? SbatchJob.annotation(job, SbatchJob.USER).orElse(Roles.ANONYMOUS)
-                : job.getPrincipal();
+    /** Returns the owners among whose jobs are all that {@link #isMine} accepts. It is empty if the server cannot tell. */
+    public Optional<List<String>> myOwners() {
+        try {
+            String principal = identity().getPrincipal();
+            return Optional.of(principal.equals(Roles.ANONYMOUS) ? List.of(localUser) : List.of(localUser, principal));
+        } catch (SurestateException refused) {
+            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
     }
 
-    private static boolean isAnonymous(Job job) {
-        return job.getPrincipal().isEmpty() || job.getPrincipal().equals(Roles.ANONYMOUS);
+    /** Returns the owners among whose jobs are all that {@link #belongsTo} accepts. It is empty if they may be any. */
+    public Optional<List<String>> ownersFor(String user) {
+        if (accounts.isPresent()) {
+            return Optional.empty();
+        }
+        return user.equals(localUser) ? myOwners() : Optional.of(List.of(user));
     }
 
     public boolean isMine(Job job) {
-        if (isAnonymous(job)) {
-            return ownerOf(job).equals(localUser);
+        if (JobFilters.isAnonymous(job)) {
+            return JobFilters.owner(job).equals(localUser);
         }
         return job.getPrincipal().equals(identity().getPrincipal());
     }
@@ -129,7 +148,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         if (accounts.isPresent()) {
             return accounts.get().of(job).contains(user);
         }
-        return user.equals(localUser) ? isMine(job) : ownerOf(job).equals(user);
+        return user.equals(localUser) ? isMine(job) : JobFilters.owner(job).equals(user);
     }
 
     @Override
@@ -209,8 +228,8 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     @Override
     public List<String> jobsNamed(String name) {
-        return jobs.list("", false)
-                .filter(job -> !job.hasElement() && nameOf(job).equals(name) && isMine(job))
+        return jobs.list(JobFilter.newBuilder().addSlurmNames(name), false).stream()
+                .filter(job -> !job.hasElement() && isMine(job))
                 .map(Job::getUid)
                 .toList();
     }

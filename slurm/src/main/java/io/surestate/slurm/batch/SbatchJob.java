@@ -3,6 +3,7 @@ package io.surestate.slurm.batch;
 import com.google.common.math.LongMath;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.JobClasses;
+import io.surestate.api.JobFilters;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;
 import io.surestate.api.SlurmAnnotations;
@@ -14,7 +15,6 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
@@ -109,10 +109,7 @@ public final class SbatchJob {
     }
 
     public static Optional<String> annotation(Job job, String key) {
-        return job.getSpec().getAnnotationsList().stream()
-                .filter(note -> note.getKey().equals(key))
-                .map(Label::getValue)
-                .findFirst();
+        return JobFilters.annotation(job, key);
     }
 
     /** Returns Slurm's name for the job, which may be any text and need not be unique. */

@@ -1,5 +1,7 @@
 package io.surestate.slurm.commands;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import io.surestate.api.v1.Job;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
@@ -11,6 +13,7 @@ import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.job.AccountingFields;
 import io.surestate.slurm.job.AccountingFilters;
+import io.surestate.slurm.job.HistoryParts;
 import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobJson;
 import io.surestate.slurm.job.JobRecord;
@@ -21,7 +24,9 @@ import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -72,33 +77,51 @@ final class Sacct extends SlurmCommand {
             if (options.has("long") && !options.has("format") && cluster.mode().hasLongFormatsOfSlurm()) {
                 table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
             }
-            List<JobRecord> rows =
-                    columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
+            Iterator<List<JobRecord>> parts = Iterators.transform(
+                    select(options, cluster),
+                    rows -> columns.sort(rows.filter(wanted).toList(), List.of("JobID")));
             if (options.has("json")) {
-                SlurmJson.Version version =
-                        cluster.mode().printsStateAsList() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
-                SlurmJson.print(
-                        "sacct",
-                        version,
-                        "jobs",
-                        rows.stream()
-                                .map(row -> JobJson.ofAccounting(row, columns, version))
-                                .toList(),
-                        context.out());
+                printJson(parts, columns, cluster);
             } else {
-                boolean allSteps = !options.has("allocations")
-                        && (options.has("steps") || cluster.mode().listsStepsUnasked());
-                if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
-                    StepLookup.prepare(context);
-                }
-                List<JobRecord> jobs =
-                        rows.stream().flatMap(row -> row.replicas().stream()).toList();
-                table.print(
-                        StepAccounting.lines(jobs, ids, allSteps, new StepLookup(context, session, cluster)),
-                        context.out());
+                printTable(parts, table, ids, options, new StepLookup(context, session, cluster), cluster);
             }
         }
         return ExitCode.DONE;
+    }
+
+    private void printJson(Iterator<List<JobRecord>> parts, Columns<JobRecord> columns, ClusterQueries cluster) {
+        SlurmJson.Version version =
+                cluster.mode().printsStateAsList() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
+        // A failure of the first request must not leave half a document.
+        Iterator<JobRecord> rows =
+                Iterators.concat(parts.next().iterator(), Iterators.concat(Iterators.transform(parts, List::iterator)));
+        SlurmJson.print(
+                "sacct",
+                version,
+                "jobs",
+                Streams.stream(rows).map(row -> JobJson.ofAccounting(row, columns, version)),
+                context.out());
+    }
+
+    private void printTable(
+            Iterator<List<JobRecord>> parts,
+            AccountingTable<StepAccounting.Line> table,
+            List<StepId> ids,
+            SlurmOptions options,
+            StepLookup steps,
+            ClusterQueries cluster) {
+        boolean allSteps = !options.has("allocations")
+                && (options.has("steps") || cluster.mode().listsStepsUnasked());
+        if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
+            StepLookup.prepare(context);
+        }
+        Function<List<JobRecord>, List<StepAccounting.Line>> lines = rows -> StepAccounting.lines(
+                rows.stream().flatMap(row -> row.replicas().stream()).toList(), ids, allSteps, steps);
+        table.print(lines.apply(parts.next()), context.out());
+        // A reader that has left, such as head, needs no further part.
+        while (parts.hasNext() && !context.out().checkError()) {
+            table.printRows(lines.apply(parts.next()), context.out());
+        }
     }
 
     private String format(SlurmOptions options) {
@@ -110,7 +133,8 @@ final class Sacct extends SlurmCommand {
         return requested.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : requested;
     }
 
-    private Stream<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
+    /** Returns the lines in at least one part. A part replaces the one before in memory. */
+    private Iterator<Stream<JobRecord>> select(SlurmOptions options, ClusterQueries cluster) {
         TimeWindow window = TimeWindow.of(
                 options, context.time().instant().atZone(context.caller().zone()));
         if (options.has("verbose")) {
@@ -129,20 +153,23 @@ final class Sacct extends SlurmCommand {
             options.put(root && cluster.mode().listsAllUsersForRoot() ? "allusers" : "me", "");
         }
         JobSelection selection = new JobSelection(cluster, options);
-        List<Job> jobs = options.get("jobs")
+        Iterator<List<Job>> parts = options.get("jobs")
                 .map(ids -> selection.byId(
                         StepId.all(List.of(ids)).stream()
                                 .map(StepId::job)
                                 .distinct()
                                 .toList(),
                         true))
-                .orElseGet(() -> selection.since(window.startMillis(), true));
+                .map(jobs -> List.of(jobs).iterator())
+                .orElseGet(() -> new HistoryParts(cluster, selection.filter().forServer(), window));
         boolean byIdAlone = options.has("jobs") && !options.has("state");
-        return selection.runs(jobs, window).stream()
-                .filter(row -> byIdAlone
-                        || window.hasSeenStart(row.run())
-                        || !cluster.mode().listsJobsOnceEligible()
-                        || window.containsEligible(row))
-                .map(row -> options.has("truncate") ? row.truncated(window) : row);
+        return Iterators.transform(
+                parts,
+                jobs -> selection.runs(jobs, window).stream()
+                        .filter(row -> byIdAlone
+                                || window.hasSeenStart(row.run())
+                                || !cluster.mode().listsJobsOnceEligible()
+                                || window.containsEligible(row))
+                        .map(row -> options.has("truncate") ? row.truncated(window) : row));
     }
 }

@@ -15,7 +15,9 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.command.job.JobBatches;
 import io.surestate.command.job.JobChangeLoop;
+import io.surestate.command.job.JobIds;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.control.CancelDialog;
 import io.surestate.slurm.control.JobControl;
@@ -113,27 +115,31 @@ final class Scancel extends SlurmCommand {
         }
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            new JobSelection(cluster, options).checkNodes(warning -> {
+            JobSelection selection = new JobSelection(cluster, options);
+            selection.filter().checkNodes(warning -> {
                 if (!options.has("quiet")) {
                     context.err().println("scancel: warning: " + warning);
                 }
             });
-            List<Job> jobs = new ArrayList<>(
-                    ids.isEmpty() ? cluster.jobs().list("", false).toList() : List.of());
+            List<Job> jobs = new ArrayList<>(ids.isEmpty() ? selection.live() : List.of());
             List<String> unknown = new ArrayList<>();
-            ids.forEach(id ->
-                    cluster.jobs().find(id).ifPresentOrElse(reply -> jobs.add(reply.getJob()), () -> unknown.add(id)));
-            List<Job> targets = targets(jobs, options, cluster);
+            new JobIds(cluster.jobs())
+                    .findAll(ids)
+                    .forEach((id, job) -> job.ifPresentOrElse(jobs::add, () -> unknown.add(id)));
+            List<Job> targets = targets(jobs, !ids.isEmpty(), options, selection, cluster);
             if (targets.isEmpty() && !filters.isEmpty()) {
                 dialog.nothingMatches(filters);
             }
             OptionalInt signal = signal(options, cluster);
             if (signal.isEmpty()) {
-                SlurmSubmission submission = new SlurmSubmission(context, session);
-                for (Job job : withoutCovered(targets, options)) {
-                    if (dialog.cancels(new JobRecord(job, "", cluster))) {
-                        submission.cancel(job, "scancel");
-                    }
+                Stream<Job> confirmed = withoutCovered(targets, options).stream()
+                        .filter(job -> dialog.cancels(new JobRecord(job, "", cluster)));
+                JobBatches batches = new JobBatches(session);
+                if (!options.has("interactive") && batches.suits(targets.size())) {
+                    batches.cancel(confirmed.toList(), "scancel");
+                } else {
+                    SlurmSubmission submission = new SlurmSubmission(context, session);
+                    confirmed.forEachOrdered(job -> submission.cancel(job, "scancel"));
                 }
             } else {
                 JobChangeLoop.run(
@@ -221,17 +227,23 @@ final class Scancel extends SlurmCommand {
         return session.call(JobsGrpc.getSignalJobMethod(), request.build());
     }
 
-    /** Returns the selected jobs, the newest first, so that no job starts because its dependency was cancelled. */
-    private static List<Job> targets(List<Job> jobs, SlurmOptions options, ClusterQueries cluster) {
-        JobSelection selection = new JobSelection(cluster, options);
-        Predicate<JobRecord> filter = selection.filter();
+    /**
+     * Returns the selected jobs, the newest first, so that no job starts because its dependency was cancelled.
+     *
+     * @param named is false if the jobs are a list, which has the elements beside their arrays
+     */
+    private static List<Job> targets(
+            List<Job> jobs, boolean named, SlurmOptions options, JobSelection selection, ClusterQueries cluster) {
+        Predicate<JobRecord> filter = selection.filter().all();
         boolean byElement = options.has("state") || options.has("nodelist");
         options.put("array", "");
         return jobs.stream()
                 .sorted(Comparator.comparing(Job::getUid).reversed())
                 .flatMap(job -> {
                     if (byElement && job.getStatus().getArray().getActive() > 0) {
-                        return selection.records(selection.byId(List.of(job.getUid()), false), false).stream()
+                        return selection
+                                .records(named ? selection.byId(List.of(job.getUid()), false) : List.of(job), false)
+                                .stream()
                                 .map(row -> row.job().toBuilder()
                                         .setUid(JobNumbers.toUid(row.id()))
                                         .build());

@@ -175,8 +175,7 @@ final class Scontrol extends SlurmCommand {
     private void showJobs(Session session, String ids, SlurmOptions options) {
         ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
         JobSelection selection = new JobSelection(cluster, options);
-        List<Job> jobs =
-                ids.isEmpty() ? selection.since(0, false) : selection.require(JobSelection.ids(List.of(ids)), true);
+        List<Job> jobs = ids.isEmpty() ? selection.live() : selection.require(JobSelection.ids(List.of(ids)), true);
         if (jobs.isEmpty()) {
             if (!ids.isEmpty()) {
                 throw JobSelection.invalidId(ids);

@@ -129,11 +129,7 @@ final class Sinfo extends SlurmCommand {
     private void print(List<NodeRow> rows, Columns<NodeRow> columns, RowFormat<NodeRow> format, SlurmOptions options) {
         List<NodeRow> sorted = columns.sort(rows, options.list("sort"));
         if (options.has("json")) {
-            SlurmJson.print(
-                    "sinfo",
-                    "sinfo",
-                    sorted.stream().map(row -> NodeJson.of(row, columns)).toList(),
-                    context.out());
+            SlurmJson.print("sinfo", "sinfo", sorted.stream().map(row -> NodeJson.of(row, columns)), context.out());
         } else {
             format.print(sorted, !options.has("noheader"), context.out());
         }

@@ -3,6 +3,7 @@ package io.surestate.slurm.commands;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
@@ -19,6 +20,9 @@ import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobJson;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.OptionFilter;
+import io.surestate.slurm.job.QueuePrinter;
+import io.surestate.slurm.job.RequestColumns;
 import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
@@ -29,6 +33,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -99,27 +105,36 @@ final class Squeue extends SlurmCommand {
         new Listing(context, connection, options).run(session -> {
             now.set(context.time().millis());
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
+            if (options.has("Format")) {
+                cluster.jobs().includeVariables(RequestColumns.VARIABLES);
+            }
             JobSelection selection = new JobSelection(cluster, options);
-            selection.checkNodes(this::warn);
+            selection.filter().checkNodes(this::warn);
+            Function<List<Job>, List<JobRecord>> lines = jobs -> selection.records(jobs, finishedToo).stream()
+                    .filter(row -> hasLicense(row, options))
+                    .toList();
+            Supplier<JobFilter.Builder> filter = () ->
+                    selection.inPresentState().setStartMillis(now.get() - SlurmConfig.FINISHED_AGE_MAX.toMillis());
+            if (ids.isEmpty() && Stream.of("sort", "start", "json").noneMatch(options::has)) {
+                new QueuePrinter(cluster.jobs(), lines, format, context.out())
+                        .print(filter.get(), finishedToo, !options.has("noheader"));
+                return;
+            }
             List<Job> jobs = ids.isEmpty()
-                    ? selection.since(now.get() - SlurmConfig.FINISHED_AGE_MAX.toMillis(), finishedToo)
+                    ? cluster.jobs().list(filter.get(), finishedToo)
                     : selection.require(ids, finishedToo);
             if (options.has("start")) {
                 addExpectedStarts(session, expectedStarts);
             }
             List<JobRecord> rows = columns.sort(
-                    selection.records(jobs, finishedToo).stream()
-                            .filter(row -> hasLicense(row, options))
-                            .toList(),
-                    Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
+                    lines.apply(jobs), Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
             if (options.has("json")) {
                 SlurmJson.print(
                         "squeue",
                         "jobs",
                         rows.stream()
                                 .flatMap(row -> row.components().stream())
-                                .map(row -> JobJson.ofQueue(row, columns))
-                                .toList(),
+                                .map(row -> JobJson.ofQueue(row, columns)),
                         context.out());
             } else {
                 format.print(rows, !options.has("noheader"), context.out());
@@ -139,7 +154,7 @@ final class Squeue extends SlurmCommand {
                 .toList());
         new Listing(context, connection, options).run(session -> {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            new JobSelection(cluster, options).checkNodes(this::warn);
+            new OptionFilter(cluster, options).checkNodes(this::warn);
             List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
             format.print(
                     columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))),

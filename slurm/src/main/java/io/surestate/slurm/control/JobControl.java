@@ -1,21 +1,24 @@
 package io.surestate.slurm.control;
 
 import io.surestate.api.JobClasses;
+import io.surestate.api.JobFilters;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Names;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.UpdateJobRequest;
-import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.command.job.JobBatches;
 import io.surestate.command.job.JobChangeLoop;
+import io.surestate.command.job.JobIds;
 import io.surestate.command.job.Requeues;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.job.JobSelection;
@@ -49,10 +52,10 @@ public final class JobControl {
 
     public void hold(List<String> words, boolean held) {
         try (Session session = connection.open()) {
-            JobChangeLoop.run(
-                    context,
+            update(
+                    session,
                     find(new ClusterQueries(session, context), words),
-                    job -> update(session, job, UpdateJobRequest.newBuilder().setHeld(held)));
+                    job -> UpdateJobRequest.newBuilder().setHeld(held));
         }
     }
 
@@ -125,14 +128,14 @@ public final class JobControl {
                     context.time().instant().atZone(context.caller().zone()));
             List<Job> jobs = find(cluster, List.of(settings.ids()));
             cluster.level().requireJobChanges();
-            JobChangeLoop.run(context, jobs, job -> {
+            update(session, jobs, job -> {
                 UpdateJobRequest.Builder request = UpdateJobRequest.newBuilder();
                 settings.applyTo(job, request);
                 if (request.hasChanges()) {
                     cluster.level()
                             .require(FeatureLevels.ELEMENT_CHANGES, "to change more than a time limit or priority");
                 }
-                return update(session, job, request);
+                return request;
             });
         }
     }
@@ -159,19 +162,19 @@ public final class JobControl {
                 }
             }
             Set<String> named = first.stream().map(Job::getUid).collect(Collectors.toSet());
-            List<Job> others = cluster.jobs()
-                    .list("", false)
+            JobFilter.Builder alike = JobFilter.newBuilder()
+                    .addOwners(JobFilters.owner(first.get(0)))
+                    .addTenants(first.get(0).getTenant());
+            List<Job> others = cluster.jobs().list(alike, false).stream()
                     .filter(job -> SlurmState.of(job) == SlurmState.PENDING && !job.hasElement())
                     .filter(job -> line.apply(job).equals(own) && !named.contains(job.getUid()))
                     .toList();
             cluster.level().requireJobChanges();
-            JobChangeLoop.run(
-                    context,
-                    List.copyOf(reordered(first, others).entrySet()),
-                    next -> update(
-                            session,
-                            next.getKey(),
-                            UpdateJobRequest.newBuilder().setPriority(next.getValue())));
+            Map<Job, Integer> priorities = reordered(first, others);
+            update(
+                    session,
+                    List.copyOf(priorities.keySet()),
+                    job -> UpdateJobRequest.newBuilder().setPriority(priorities.getOrDefault(job, 0)));
         }
     }
 
@@ -210,20 +213,32 @@ public final class JobControl {
                     ? JobSelection.invalidId(Names.shown(text))
                     : CliException.usage("job: missing (expected: job ids)");
         }
-        return ids.stream()
-                .map(id -> cluster.jobs()
-                        .find(id)
-                        .orElseThrow(() -> JobSelection.invalidId(id))
-                        .getJob())
-                .toList();
+        return new JobIds(cluster.jobs())
+                .findAll(ids).entrySet().stream()
+                        .map(found -> found.getValue().orElseThrow(() -> JobSelection.invalidId(found.getKey())))
+                        .toList();
     }
 
-    private static UpdateJobResponse update(Session session, Job job, UpdateJobRequest.Builder request) {
-        return session.call(
-                JobsGrpc.getUpdateJobMethod(),
-                request.setHeader(header(session, job.getTenant()))
-                        .setJob(job.getUid())
-                        .build());
+    private void update(Session session, List<Job> jobs, Function<Job, UpdateJobRequest.Builder> change) {
+        JobBatches batches = new JobBatches(session);
+        if (batches.suits(jobs.size())) {
+            batches.update(
+                    context,
+                    jobs.stream()
+                            .map(job -> change.apply(job).setJob(job.getUid()).build())
+                            .toList(),
+                    (id, result) -> {});
+            return;
+        }
+        JobChangeLoop.run(
+                context,
+                jobs,
+                job -> session.call(
+                        JobsGrpc.getUpdateJobMethod(),
+                        change.apply(job)
+                                .setHeader(header(session, job.getTenant()))
+                                .setJob(job.getUid())
+                                .build()));
     }
 
     public static RequestHeader header(Session session, String tenant) {

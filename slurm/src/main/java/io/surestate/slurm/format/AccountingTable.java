@@ -38,6 +38,11 @@ public final class AccountingTable<T> {
                 out.println(line(field -> "-".repeat(Math.abs(field.width()))));
             }
         }
+        printRows(rows, out);
+    }
+
+    /** Prints further rows, without the heading. */
+    public void printRows(List<T> rows, PrintStream out) {
         rows.forEach(row -> out.println(line(field -> field.column().text(row))));
     }
 

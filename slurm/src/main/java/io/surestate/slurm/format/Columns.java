@@ -1,5 +1,6 @@
 package io.surestate.slurm.format;
 
+import com.google.common.base.CharMatcher;
 import io.surestate.command.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +29,7 @@ public final class Columns<T> {
     public record Column<T>(String name, String heading, int width, Function<T, Object> value) {
         /** Control characters in names and comments must not reach other users' terminals. */
         public String text(T row) {
-            return String.valueOf(value.apply(row)).replaceAll("\\p{Cc}", "?");
+            return CharMatcher.javaIsoControl().replaceFrom(String.valueOf(value.apply(row)), '?');
         }
 
         /** Returns the value for JSON, which escapes control characters itself, and has an empty text for none. */

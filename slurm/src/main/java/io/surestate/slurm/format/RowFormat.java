@@ -3,15 +3,17 @@ package io.surestate.slurm.format;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Formats rows by the {@code --format} or {@code --Format} of squeue and sinfo. Immutable. */
 public final class RowFormat<T> {
     private static final Pattern BY_LETTER = Pattern.compile("%(\\.?)-?([0-9]{0,4})(.?)([^%]*)");
     private static final Pattern BY_NAME = Pattern.compile("([^,:]+)(?::(\\.?)([0-9]{0,4})([^,]*))?");
+    private static final Set<String> NEVER_TRUNCATED = Set.of("JOBID", "STEPID", "ARRAY_JOB_ID");
+
     private final String prefix;
     private final List<Field<T>> fields;
 
@@ -70,15 +72,23 @@ public final class RowFormat<T> {
 
     public void print(List<T> rows, boolean header, PrintStream out) {
         if (header) {
-            out.println(line(Columns.Column::heading));
+            out.println(join(Columns.Column::heading));
         }
-        rows.forEach(row -> out.println(line(column -> column.text(row))));
+        rows.forEach(row -> out.println(line(row)));
     }
 
-    private String line(Function<Columns.Column<T>, String> text) {
-        return fields.stream()
-                .map(field -> fit(text.apply(field.column()), field.width(), "", field.column()) + field.suffix())
-                .collect(Collectors.joining("", prefix, ""));
+    /** Returns the line of one row, without its end. */
+    public String line(T row) {
+        return join(column -> column.text(row));
+    }
+
+    private String join(Function<Columns.Column<T>, String> text) {
+        StringBuilder line = new StringBuilder(prefix);
+        for (Field<T> field : fields) {
+            line.append(fit(text.apply(field.column()), field.width(), "", field.column()))
+                    .append(field.suffix());
+        }
+        return line.toString();
     }
 
     /** Pads or truncates. Job ids stay whole: they can be longer than Slurm's, and a part would name another job. */
@@ -87,7 +97,7 @@ public final class RowFormat<T> {
         if (missing >= 0) {
             return width < 0 ? text + " ".repeat(missing) : " ".repeat(missing) + text;
         }
-        return width == 0 || column.heading().matches("JOBID|STEPID|ARRAY_JOB_ID")
+        return width == 0 || NEVER_TRUNCATED.contains(column.heading())
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, Math.abs(width) - truncationMark.length()))
                         + truncationMark;

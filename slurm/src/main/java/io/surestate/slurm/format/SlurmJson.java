@@ -1,13 +1,23 @@
 package io.surestate.slurm.format;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Builds one object in the output of {@code --json}, in the conventions of Slurm's data_parser. Not thread-safe. */
 public final class SlurmJson {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = new ObjectMapper().disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
     private final ObjectNode root = MAPPER.createObjectNode();
 
     /** Names the release of Slurm whose forms a document has, by which readers tell them apart. */
@@ -28,14 +38,37 @@ public final class SlurmJson {
         }
     }
 
-    public static void print(String command, String key, List<SlurmJson> records, PrintStream out) {
+    public static void print(String command, String key, Stream<SlurmJson> records, PrintStream out) {
         print(command, Version.V24_11, key, records, out);
     }
 
-    /** Prints the whole document, whose records are under {@code key}. */
-    public static void print(String command, Version version, String key, List<SlurmJson> records, PrintStream out) {
-        out.println(new SlurmJson()
-                .objects(key, records)
+    /** Prints the whole document, whose records are under {@code key}. It holds one record at a time. */
+    public static void print(String command, Version version, String key, Stream<SlurmJson> records, PrintStream out) {
+        try (JsonGenerator json = MAPPER.writerWithDefaultPrettyPrinter()
+                .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+                .without(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT)
+                .createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
+            json.writeStartObject();
+            json.writeArrayFieldStart(key);
+            for (Iterator<SlurmJson> each = records.iterator(); each.hasNext(); ) {
+                json.writeTree(each.next().root);
+            }
+            json.writeEndArray();
+            for (Map.Entry<String, JsonNode> field :
+                    trailer(command, version).root.properties()) {
+                json.writeFieldName(field.getKey());
+                json.writeTree(field.getValue());
+            }
+            json.writeEndObject();
+            json.flush();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        out.println();
+    }
+
+    private static SlurmJson trailer(String command, Version version) {
+        return new SlurmJson()
                 .put("meta/command", List.of(command))
                 .put("meta/slurm/cluster", SlurmConfig.CLUSTER_NAME)
                 .put("meta/slurm/version/major", version.major)
@@ -44,9 +77,7 @@ public final class SlurmJson {
                 .put("meta/slurm/release", version.release)
                 .put("meta/plugin/data_parser", "data_parser/" + version.parser)
                 .put("errors", List.of())
-                .put("warnings", List.of())
-                .root
-                .toPrettyString());
+                .put("warnings", List.of());
     }
 
     /**

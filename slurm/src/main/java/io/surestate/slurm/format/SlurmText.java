@@ -22,18 +22,19 @@ public final class SlurmText {
     /** Formats a duration as {@code [D-]HH:MM:SS}. */
     public static String duration(long millis) {
         Duration length = Duration.ofMillis(Math.max(0, millis));
-        return (length.toDays() > 0 ? length.toDays() + "-" : "")
-                + String.format(
-                        Locale.ROOT,
-                        "%02d:%02d:%02d",
-                        length.toHoursPart(),
-                        length.toMinutesPart(),
-                        length.toSecondsPart());
+        return (length.toDays() > 0 ? length.toDays() + "-" : "") + twoDigits(length.toHoursPart()) + ":"
+                + twoDigits(length.toMinutesPart()) + ":" + twoDigits(length.toSecondsPart());
+    }
+
+    private static String twoDigits(int value) {
+        return value < 10 ? "0" + value : Integer.toString(value);
     }
 
     /** Formats a duration without leading zeros, as squeue does: {@code 0:05}. */
     public static String shortDuration(long millis) {
-        return duration(millis).replaceFirst("^(00:)?0?", "");
+        String whole = duration(millis);
+        int start = whole.startsWith("00:") ? "00:".length() : 0;
+        return whole.substring(whole.charAt(start) == '0' ? start + 1 : start);
     }
 
     /** Formats a local time, or returns {@code absent} for 0. */

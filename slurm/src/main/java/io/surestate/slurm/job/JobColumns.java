@@ -2,8 +2,8 @@ package io.surestate.slurm.job;
 
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
+import io.surestate.api.JobFilters;
 import io.surestate.api.JobNumbers;
-import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.command.input.Values;
@@ -106,17 +106,7 @@ public final class JobColumns {
 
     /** Returns the job's class, or its pools, or else the partition that its script named, which has no effect on placement. */
     public static String partition(JobRecord row) {
-        if (!row.job().getSpec().getJobClass().isEmpty()) {
-            return row.job().getSpec().getJobClass();
-        }
-        if (row.group().getPoolsCount() > 0) {
-            return String.join(",", row.group().getPoolsList());
-        }
-        return row.group().getEnvList().stream()
-                .filter(variable -> variable.getName().equals("SLURM_JOB_PARTITION"))
-                .map(EnvVar::getValue)
-                .findFirst()
-                .orElse("all");
+        return String.join(",", JobFilters.partitions(row.job()));
     }
 
     static String qos(JobRecord row) {

@@ -5,7 +5,6 @@ import io.surestate.api.JobNumbers;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.EndCode;
-import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
@@ -142,11 +141,7 @@ public final class JobRecord {
 
     /** Returns a line for each time that the job was queued, oldest first. */
     List<JobRecord> runs() {
-        List<JobRun> runs = indices.isEmpty()
-                ? JobRun.of(
-                        job, job.getStatus().getAttempt() > 1 ? cluster.jobs().events(job) : List.of())
-                : List.of(JobRun.neverStarted(job));
-        return runs.stream()
+        return allRuns().stream()
                 .map(each -> {
                     JobRecord line = new JobRecord(job, indices, cluster);
                     line.run = Optional.of(each);
@@ -155,11 +150,18 @@ public final class JobRecord {
                 .toList();
     }
 
+    private List<JobRun> allRuns() {
+        return indices.isEmpty()
+                ? JobRun.of(
+                        job, job.getStatus().getAttempt() > 1 ? cluster.jobs().events(job) : List.of())
+                : List.of(JobRun.neverStarted(job));
+    }
+
     /** Returns the job's last run, unless this line is from {@link #runs}. */
     public JobRun run() {
         if (run.isEmpty()) {
-            List<JobRecord> runs = runs();
-            run = runs.get(runs.size() - 1).run;
+            List<JobRun> runs = allRuns();
+            run = Optional.of(runs.get(runs.size() - 1));
         }
         return run.orElseThrow();
     }
@@ -262,10 +264,7 @@ public final class JobRecord {
 
     private List<Task> tasks() {
         if (tasks.isEmpty()) {
-            tasks = Optional.of(cluster.jobs()
-                    .find(job.getTenant(), job.getUid())
-                    .map(GetJobResponse::getTasksList)
-                    .orElse(List.of()));
+            tasks = Optional.of(cluster.jobs().tasks(job));
         }
         return tasks.get();
     }

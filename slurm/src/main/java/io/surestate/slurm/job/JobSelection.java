@@ -2,23 +2,19 @@ package io.surestate.slurm.job;
 
 import io.surestate.api.IndexSet;
 import io.surestate.api.JobNumbers;
-import io.surestate.api.Names;
 import io.surestate.api.v1.ArrayStatus;
-import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
+import io.surestate.command.job.JobIds;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.options.SlurmOptions;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,12 +29,16 @@ public final class JobSelection {
 
     private final ClusterQueries cluster;
     private final SlurmOptions options;
-    private final UserFilter users;
+    private final OptionFilter filter;
 
     public JobSelection(ClusterQueries cluster, SlurmOptions options) {
         this.cluster = cluster;
         this.options = options;
-        this.users = new UserFilter(cluster);
+        this.filter = new OptionFilter(cluster, options);
+    }
+
+    public OptionFilter filter() {
+        return filter;
     }
 
     /** Splits lists of ids, expands {@code 17_[1-3]} and drops {@code .batch}. */
@@ -75,45 +75,47 @@ public final class JobSelection {
 
     /** Returns the jobs with these ids, and the elements of those that are arrays. Unknown numbers and uids are left out. */
     public List<Job> byId(List<String> ids, boolean finishedElements) {
-        return withElements(ids.stream().flatMap(id -> find(id).stream()), finishedElements);
+        Map<String, Optional<Job>> found = new JobIds(cluster.jobs()).findAll(ids);
+        found.forEach((id, job) -> {
+            // A word that is no id may be a job's name, and otherwise it is a usage error.
+            if (job.isEmpty() && !SLURM_ID.matcher(JobNumbers.of(id)).matches()) {
+                throw Values.bad("job", id, "an id such as 17 or 17_3, or the name that ssctl shows");
+            }
+        });
+        return withElements(found.values().stream().flatMap(Optional::stream), finishedElements);
     }
 
     /** Returns the jobs as {@link #byId} does, but if there is only one id, its job must exist. */
     public List<Job> require(List<String> ids, boolean finishedElements) {
         return ids.size() == 1
                 ? withElements(
-                        Stream.of(cluster.jobs().find(ids.get(0)).orElseThrow(() -> invalidId(ids.get(0)))),
+                        Stream.of(cluster.jobs()
+                                .find(ids.get(0))
+                                .orElseThrow(() -> invalidId(ids.get(0)))
+                                .getJob()),
                         finishedElements)
                 : byId(ids, finishedElements);
     }
 
-    private List<Job> withElements(Stream<GetJobResponse> found, boolean finishedElements) {
+    private List<Job> withElements(Stream<Job> found, boolean finishedElements) {
         Map<String, Job> jobs = new LinkedHashMap<>();
-        found.map(GetJobResponse::getJob).forEach(job -> {
+        found.forEach(job -> {
             jobs.put(job.getUid(), job);
             if (isArray(job)) {
-                elementJobs(job, finishedElements).forEach(element -> jobs.put(element.getUid(), element));
+                cluster.jobs().elements(job, finishedElements).forEach(element -> jobs.put(element.getUid(), element));
             }
         });
         return List.copyOf(jobs.values());
     }
 
-    /** A word that is no id may be a job's name; otherwise it is a usage error. */
-    private Optional<GetJobResponse> find(String id) {
-        Optional<GetJobResponse> job = cluster.jobs().find(id);
-        if (job.isEmpty() && !SLURM_ID.matcher(JobNumbers.of(id)).matches()) {
-            throw Values.bad("job", id, "an id such as 17 or 17_3, or the name that ssctl shows");
-        }
-        return job;
+    /** Returns the server's filter for all options, in which {@code --state} means the present state. */
+    public JobFilter.Builder inPresentState() {
+        return filter.forServer().addAllPhases(SlurmState.phases(filter.states()));
     }
 
-    /** Returns the live jobs and, on request, those that have finished since then. */
-    public List<Job> since(long millis, boolean finishedToo) {
-        return cluster.jobs()
-                .list("", finishedToo)
-                .takeWhile(
-                        job -> !SlurmState.of(job).isFinal() || job.getStatus().getFinishedMillis() >= millis)
-                .toList();
+    /** Returns the live jobs that may pass the filters. */
+    public List<Job> live() {
+        return cluster.jobs().list(inPresentState(), false);
     }
 
     public static boolean isArray(Job job) {
@@ -122,14 +124,14 @@ public final class JobSelection {
 
     /** Returns the lines for those of these jobs that pass the filters. */
     public List<JobRecord> records(List<Job> jobs, boolean finishedElements) {
-        return lines(jobs, finishedElements).filter(filter()).toList();
+        return lines(jobs, finishedElements).filter(filter.all()).toList();
     }
 
     /** Returns the lines of sacct: of each job the last run that passes the window and the filters, or with {@code -D} all. */
     public List<JobRecord> runs(List<Job> jobs, TimeWindow window) {
-        Predicate<JobRecord> onNodes = nodeFilter();
+        Predicate<JobRecord> onNodes = filter.ofNodes();
         return lines(jobs, true)
-                .filter(this::isWanted)
+                .filter(filter.ofJob())
                 .map(line -> line.runs().stream()
                         .filter(row -> window.contains(row.run()) && onNodes.test(row))
                         .toList())
@@ -149,8 +151,8 @@ public final class JobSelection {
         if (!finishedElements || array.getStatus().getArray().getCancelled() == 0) {
             return queued;
         }
-        IndexSet withJob = IndexSet.of(
-                elementJobs(array, true).mapToInt(job -> job.getElement().getIndex()));
+        IndexSet withJob = IndexSet.of(cluster.jobs().elements(array, true).stream()
+                .mapToInt(job -> job.getElement().getIndex()));
         Job.Builder cancelled = array.toBuilder();
         cancelled.getStatusBuilder().setPhase(JobPhase.JOB_PHASE_CANCELLED).clearTermination();
         return Stream.concat(
@@ -176,71 +178,5 @@ public final class JobSelection {
         }
         int limit = array.getSpec().getArray().getMaxRunning();
         return Stream.of(new JobRecord(array, "[" + indices + (limit > 0 ? "%" + limit : "") + "]", cluster));
-    }
-
-    private Stream<Job> elementJobs(Job array, boolean finishedToo) {
-        return cluster.jobs()
-                .list(array.getName(), finishedToo)
-                .filter(job -> job.getElement().getArrayUid().equals(array.getUid()));
-    }
-
-    public Predicate<JobRecord> filter() {
-        List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
-        Predicate<JobRecord> onNodes = nodeFilter();
-        return row -> (states.contains(row.state()) || states.contains(row.shownState()))
-                && isWanted(row)
-                && onNodes.test(row);
-    }
-
-    /** Refuses the unknown nodes of {@code --nodelist}, or warns of them. It is not for sacct, whose jobs may have run on removed nodes. */
-    public void checkNodes(Consumer<String> warnings) {
-        Set<String> addresses = new HashSet<>();
-        List<String> unknown =
-                new ArrayList<>(options.readingFilesOf(cluster.caller()).hosts("nodelist"));
-        if (!unknown.isEmpty()) {
-            cluster.hardware().values().forEach(node -> addresses.add(node.getAddress()));
-            unknown.removeIf(name -> cluster.hardware().containsKey(name) || addresses.contains(name));
-        }
-        if (unknown.isEmpty()) {
-            return;
-        }
-        String first = unknown.get(0);
-        String problem = "Invalid node name " + (first.matches("[\\w.:-]+") ? first : Names.shown(first));
-        if (cluster.mode().refusesUnknownNode()) {
-            throw CliException.refused("NOT_FOUND: " + problem);
-        }
-        warnings.accept(problem + (unknown.size() > 1 ? " and " + (unknown.size() - 1) + " more" : "") + ", ignored");
-    }
-
-    /** A job's variables name its nodes by their addresses. */
-    private Stream<String> nodesAt(String address) {
-        return cluster.hardware().entrySet().stream()
-                .filter(node -> node.getValue().getAddress().equals(address))
-                .map(Map.Entry::getKey);
-    }
-
-    private Predicate<JobRecord> nodeFilter() {
-        Set<String> nodes = options.readingFilesOf(cluster.caller()).hosts("nodelist").stream()
-                .flatMap(name -> cluster.hardware().containsKey(name)
-                        ? Stream.of(name)
-                        : Stream.concat(Stream.of(name), nodesAt(name)))
-                .collect(Collectors.toSet());
-        return row -> !options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains);
-    }
-
-    /** Applies the filters that hold for all runs of a job or for none. */
-    private boolean isWanted(JobRecord row) {
-        return (!options.has("me") || cluster.isMine(row.job()))
-                && allows("user", user -> users.owns(user, row.job()))
-                && allows("name", ClusterQueries.nameOf(row.job())::equals)
-                && allows(
-                        "account",
-                        name -> Names.ofAccount(name).equals(row.job().getTenant()))
-                && allows("qos", JobColumns.qos(row)::equals)
-                && allows("partition", Values.list(JobColumns.partition(row))::contains);
-    }
-
-    private boolean allows(String option, Predicate<String> matches) {
-        return !options.has(option) || options.list(option).stream().anyMatch(matches);
     }
 }

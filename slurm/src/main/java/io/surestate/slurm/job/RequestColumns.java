@@ -1,5 +1,6 @@
 package io.surestate.slurm.job;
 
+import com.google.common.base.Preconditions;
 import io.surestate.api.HostRanges;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.EnvVar;
@@ -13,7 +14,18 @@ import java.util.stream.Stream;
  * Defines the fields of squeue that repeat the options of a job's submission. Those that come from its variables are N/A for a caller
  * who may not read them.
  */
-final class RequestColumns {
+public final class RequestColumns {
+    /** A list must keep these variables for the fields that are named by words. */
+    public static final List<String> VARIABLES = List.of(
+            "SLURM_CPUS_PER_TASK",
+            "SLURM_SUBMIT_HOST",
+            "SLURM_NTASKS_PER_NODE",
+            "SLURM_CPUS_PER_GPU",
+            "SLURM_MEM_PER_GPU",
+            "SLURM_GPUS",
+            "SLURM_GPUS_PER_TASK",
+            "SLURM_GPU_BIND");
+
     private static final String NONE = "N/A";
     private static final String NAMED = "name=";
 
@@ -35,7 +47,7 @@ final class RequestColumns {
         columns.add(
                 "cpus-per-task",
                 "CPUS_PER_TASK",
-                row -> variable(row, "SLURM_CPUS_PER_TASK").orElse(row.group().getEnvCount() == 0 ? NONE : "1"));
+                row -> variable(row, "SLURM_CPUS_PER_TASK").orElse(row.job().getRedacted() ? NONE : "1"));
         fromVariable(columns, "AllocNodes", "ALLOC_NODES", "", "SLURM_SUBMIT_HOST");
         fromVariable(columns, "NTPerNode", "NTASKS_PER_NODE", "", "SLURM_NTASKS_PER_NODE");
         fromVariable(columns, "cpus-per-tres", "CPUS_PER_TRES", "gres:gpu:", "SLURM_CPUS_PER_GPU");
@@ -68,6 +80,7 @@ final class RequestColumns {
     }
 
     private static Optional<String> variable(JobRecord row, String name) {
+        Preconditions.checkArgument(VARIABLES.contains(name), "lists leave out %s", name);
         return row.group().getEnvList().stream()
                 .filter(variable -> variable.getName().equals(name))
                 .map(EnvVar::getValue)

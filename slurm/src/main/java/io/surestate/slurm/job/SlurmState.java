@@ -2,10 +2,11 @@ package io.surestate.slurm.job;
 
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Termination;
 import io.surestate.command.input.Values;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Lists Slurm's job states. */
@@ -29,6 +30,8 @@ public enum SlurmState {
     SUSPENDED("S"),
     STOPPED("ST"),
     BOOT_FAIL("BF");
+
+    private static final Set<SlurmState> UNFINISHED = Set.of(PENDING, RUNNING, COMPLETING, REQUEUED);
 
     final String code;
 
@@ -94,7 +97,29 @@ public enum SlurmState {
                 .toList();
     }
 
+    /** Returns the phases of the jobs that can have a line in one of these states. An empty list stands for all that are listed. */
+    static List<JobPhase> phases(List<SlurmState> states) {
+        // An array in any phase may have elements that were cancelled while they were queued.
+        if (states.contains(CANCELLED) || Set.copyOf(states).equals(UNFINISHED)) {
+            return List.of();
+        }
+        return states.stream().flatMap(SlurmState::phases).distinct().toList();
+    }
+
+    private Stream<JobPhase> phases() {
+        return switch (this) {
+            case PENDING, SPECIAL_EXIT ->
+                Stream.of(JobPhase.JOB_PHASE_PENDING, JobPhase.JOB_PHASE_NOMINATED, JobPhase.JOB_PHASE_RUNNING);
+            case RUNNING -> Stream.of(JobPhase.JOB_PHASE_RUNNING);
+            case COMPLETING ->
+                Stream.of(JobPhase.JOB_PHASE_RUNNING, JobPhase.JOB_PHASE_FAILING, JobPhase.JOB_PHASE_CANCELLING);
+            case REQUEUED -> Stream.of(JobPhase.JOB_PHASE_RESTARTING);
+            case COMPLETED -> Stream.of(JobPhase.JOB_PHASE_SUCCEEDED);
+            default -> Stream.of(JobPhase.JOB_PHASE_FAILED);
+        };
+    }
+
     public boolean isFinal() {
-        return !EnumSet.of(PENDING, RUNNING, COMPLETING, REQUEUED, SPECIAL_EXIT).contains(this);
+        return this != SPECIAL_EXIT && !UNFINISHED.contains(this);
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.slurm.job;
 
+import io.surestate.api.v1.JobFilter;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.format.SlurmText;
@@ -49,6 +50,12 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
     public boolean missesEndedJobs(SlurmOptions options) {
         boolean coversNoPast = options.has("starttime") ? !options.has("endtime") : !options.has("jobs");
         return coversNoPast && states.stream().anyMatch(SlurmState::isFinal);
+    }
+
+    /** Restricts a filter to the jobs that have lived in this window. Only those can have a run that it contains. */
+    JobFilter.Builder restrict(JobFilter.Builder filter) {
+        return filter.setStartMillis(Math.max(0, startMillis))
+                .setEndMillis(endMillis == NOW ? 0 : Math.max(1, endMillis));
     }
 
     boolean contains(JobRun run) {

@@ -7,13 +7,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Matches jobs against a user's name or numeric id. Not thread-safe. */
 final class UserFilter {
     private static final Path ACCOUNTS = Path.of("/etc/passwd");
     private static final int ACCOUNTS_BYTES_MAX = 4 << 20;
+
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,10}");
 
     private final ClusterQueries cluster;
     private final Map<String, Optional<String>> namesById = new HashMap<>();
@@ -27,7 +32,7 @@ final class UserFilter {
         if (cluster.belongsTo(job, user)) {
             return true;
         }
-        if (!user.matches("[0-9]{1,10}")) {
+        if (!NUMBER.matcher(user).matches()) {
             return false;
         }
         long uid = Long.parseLong(user);
@@ -40,6 +45,19 @@ final class UserFilter {
                 .orElseGet(() -> SubmitterIds.of(job.getSpec().getGroups(0))
                         .filter(ids -> ids.uid() == uid)
                         .isPresent());
+    }
+
+    /** Returns the owners among whose jobs are all that {@link #owns} accepts. It is empty if they may be any. */
+    Optional<List<String>> owners(String user) {
+        if (!NUMBER.matcher(user).matches()) {
+            return cluster.ownersFor(user);
+        }
+        Optional<List<String>> ofId =
+                Long.parseLong(user) == cluster.caller().account().uid()
+                        ? cluster.myOwners()
+                        : namesById.computeIfAbsent(user, this::lookUp).flatMap(cluster::ownersFor);
+        return ofId.flatMap(named -> cluster.ownersFor(user)
+                .map(literal -> Stream.concat(named.stream(), literal.stream()).toList()));
     }
 
     private Optional<String> lookUp(String uid) {

@@ -200,6 +200,9 @@ public final class FeatureLevels {
     /** A setting applies quotas, class limits and advance reservations to the plans of external schedulers. */
     public static final int EXTERNAL_LIMITS = 10;
 
+    /** One command cancels or updates several jobs. */
+    public static final int BULK_CHANGES = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

@@ -6,6 +6,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.statemachine.row.IndexRows.Period;
+import io.surestate.statemachine.state.JobTerm;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -52,8 +54,14 @@ public interface HistoryReader {
     /** As {@link #allocationsOfNode}, of all nodes, removed ones included. */
     List<String> allocations(String after, int limit);
 
-    /** Visits the changes of all allocations, the newest allocation and its last change first, while the visitor returns true. */
-    void visitAllocations(Predicate<Allocation> visitor);
+    /**
+     * Visits the changes of allocations, the newest allocation and its last change first, while the visitor returns true. It visits all
+     * that began by the end of the window and have changed since its start, and some others.
+     */
+    void visitAllocations(Period window, Predicate<Allocation> visitor);
+
+    /** Returns a cursor over the finished jobs that lived in a window and, if one is given, have a term. */
+    UidCursor jobUids(Optional<JobTerm> term, Period window, Order order);
 
     /** Visits the changes of capacity, the newest first, while the visitor returns true. */
     void visitCapacityChanges(Predicate<CapacityChange> visitor);

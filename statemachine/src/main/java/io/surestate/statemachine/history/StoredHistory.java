@@ -14,7 +14,10 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.row.CorruptStateException;
 import io.surestate.statemachine.row.HistoryRows;
+import io.surestate.statemachine.row.IndexRows;
+import io.surestate.statemachine.row.IndexRows.Period;
 import io.surestate.statemachine.state.HeapSize;
+import io.surestate.statemachine.state.JobTerm;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayList;
@@ -29,7 +32,8 @@ import java.util.function.Predicate;
  * @param revision rows written later are not seen
  * @param isLive by uid; a finished job that was requeued still has its row, which lists leave out
  */
-public record StoredHistory(StateStore store, long revision, Predicate<String> isLive) implements HistoryReader {
+public record StoredHistory(StateStore store, HistoryIndex indexes, long revision, Predicate<String> isLive)
+        implements HistoryReader {
     @Override
     public Optional<Job> job(String uid) {
         return store.get(Family.HISTORY, HistoryRows.job(uid))
@@ -168,21 +172,43 @@ public record StoredHistory(StateStore store, long revision, Predicate<String> i
     }
 
     @Override
-    public void visitAllocations(Predicate<Allocation> visitor) {
-        visitBack(HistoryRows.allocations(), Allocation.parser(), visitor);
+    public void visitAllocations(Period window, Predicate<Allocation> visitor) {
+        Optional<String> from = indexes.allocations().seek(Order.NEWEST_FIRST.start(), window, Order.NEWEST_FIRST);
+        while (from.isPresent()) {
+            long block = BlockRanges.blockOf(from.get());
+            from = visitBlock(block, visitor) && block > 0
+                    ? indexes.allocations().seek(BlockRanges.lastId(block - 1), window, Order.NEWEST_FIRST)
+                    : Optional.empty();
+        }
+    }
+
+    /** Returns whether the visitor wants more. */
+    private boolean visitBlock(long block, Predicate<Allocation> visitor) {
+        boolean[] more = {true};
+        ByteString end = HistoryRows.allocation(BlockRanges.firstId(block + 1));
+        store.scanBack(Family.HISTORY, HistoryRows.allocations(), end, (key, value) -> {
+            Allocation change = parse(Allocation.parser(), value);
+            if (BlockRanges.blockOf(change.getId()) != block) {
+                return false;
+            }
+            more[0] = !visible(value) || visitor.test(change);
+            return more[0];
+        });
+        return more[0];
+    }
+
+    @Override
+    public UidCursor jobUids(Optional<JobTerm> term, Period window, Order order) {
+        return indexes.jobs(term.map(IndexRows::list).orElseGet(IndexRows::allJobs), window, order);
     }
 
     @Override
     public void visitCapacityChanges(Predicate<CapacityChange> visitor) {
-        visitBack(HistoryRows.capacityChanges(), CapacityChange.parser(), visitor);
-    }
-
-    private <M extends MessageLite> void visitBack(ByteString prefix, Parser<M> parser, Predicate<M> visitor) {
         store.scanBack(
                 Family.HISTORY,
-                prefix,
+                HistoryRows.capacityChanges(),
                 ByteString.EMPTY,
-                (key, value) -> !visible(value) || visitor.test(parse(parser, value)));
+                (key, value) -> !visible(value) || visitor.test(parse(CapacityChange.parser(), value)));
     }
 
     @Override
@@ -214,7 +240,7 @@ public record StoredHistory(StateStore store, long revision, Predicate<String> i
         return HistoryRows.revision(value) <= revision;
     }
 
-    private static ByteString justAfter(ByteString key) {
+    static ByteString justAfter(ByteString key) {
         return key.concat(ByteString.copyFrom(new byte[1]));
     }
 

@@ -1,4 +1,4 @@
-/** History: finished jobs, archived tasks and job events, read in pages from the store. */
+/** Reads finished jobs, archived tasks and job events in pages from the store, and keeps the indexes by which they are found. */
 @NullMarked
 package io.surestate.statemachine.history;
 

@@ -1,11 +1,13 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.ElementName;
+import io.surestate.api.IndexSet;
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
+import io.surestate.log.v1.CancelElements;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
@@ -25,6 +27,30 @@ public final class CancelJobHandler {
                         .flatMap(element -> LiveJobs.arrayQueueing(txn.state(), command.getTenant(), element)
                                 .map(array -> Outcomes.job(JobArrays.cancelQueued(txn, array, element.index())))))
                 .orElseGet(() -> LiveJobs.notFound(txn, command.getTenant(), command.getJob()));
+    }
+
+    /** Cancels those of some elements that are queued or live, and returns their array. */
+    Outcome decide(StateTransaction txn, CancelElements command) {
+        CancelJob named = command.getArray();
+        return LiveJobs.find(txn.state(), named.getTenant(), named.getJob())
+                .map(JobEntry::job)
+                .map(array -> array.getStatus().hasArray()
+                        ? cancelElements(txn, array, IndexSet.parse(command.getIndices()), named)
+                        : LiveJobs.illegal(array, "an array"))
+                .orElseGet(() -> LiveJobs.notFound(txn, named.getTenant(), named.getJob()));
+    }
+
+    private Outcome cancelElements(StateTransaction txn, Job array, IndexSet indices, CancelJob command) {
+        IndexSet queued = IndexSet.of(JobArrays.queued(array).stream().filter(indices::contains));
+        txn.state().elements(array).stream()
+                .map(JobEntry::job)
+                .filter(element -> indices.contains(element.getElement().getIndex()))
+                .filter(element -> command.getForce() || JobState.of(element) != JobState.CANCELLING)
+                .forEach(element -> stop(txn, element, command));
+        if (queued.size() > 0) {
+            JobArrays.cancel(txn, LiveJobs.entry(txn, array).job(), queued);
+        }
+        return Outcomes.job(cancelled(txn, array));
     }
 
     private Outcome cancel(StateTransaction txn, Job job, CancelJob command) {

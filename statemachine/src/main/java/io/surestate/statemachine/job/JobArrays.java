@@ -130,7 +130,8 @@ public final class JobArrays {
         cancel(txn, array, queued(array));
     }
 
-    private static void cancel(StateTransaction txn, Job array, IndexSet indices) {
+    /** Cancels some queued elements. */
+    static void cancel(StateTransaction txn, Job array, IndexSet indices) {
         JobEdit edit = new JobEdit(txn, array);
         ArrayStatus.Builder counts = edit.status().getArrayBuilder();
         counts.setQueued(queued(array).minus(indices).toString()).setCancelled(counts.getCancelled() + indices.size());

@@ -73,6 +73,9 @@ public final class RequestDeduplicator {
         return switch (envelope.getCommandCase()) {
             case CANCEL_JOB, RELEASE_HOLD, RELEASE_ALLOCATIONS, FENCE_NODE, CORDON_NODE, UNCORDON_NODE, REVOKE_TOKEN ->
                 true;
+            case CHANGE_JOBS ->
+                envelope.getChangeJobs().getChangesList().stream()
+                        .noneMatch(change -> change.hasUpdate() || change.hasAmend());
             default -> false;
         };
     }

@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import io.surestate.statemachine.state.Ids;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Keys and values of history rows. */
@@ -30,6 +32,16 @@ public final class HistoryRows {
 
     public static ByteString job(String uid) {
         return new KeyWriter(JOB).text(uid).done();
+    }
+
+    /** Returns the id in the key of a job's or an allocation's own row, if the key is one of that table. */
+    public static Optional<String> idIn(ByteString table, ByteString key) {
+        if (!key.startsWith(table)) {
+            return Optional.empty();
+        }
+        String text = key.substring(table.size()).toStringUtf8();
+        return Optional.of(text.substring(0, Math.max(0, text.indexOf('\0'))))
+                .filter(id -> Ids.madeUpTo(id, Long.MAX_VALUE));
     }
 
     /** Rows that list finished jobs, by tenant and name. */

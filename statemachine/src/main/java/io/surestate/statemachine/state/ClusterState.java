@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -141,6 +142,16 @@ public final class ClusterState {
     /** Returns the live jobs with a greater uid than the given one, by uid. */
     public Collection<JobEntry> jobsAfter(String uid) {
         return jobs.byUid().tailMap(uid, false).values();
+    }
+
+    /** Returns the uids of all live jobs. */
+    public NavigableSet<String> jobUids() {
+        return jobs.byUid().navigableKeySet();
+    }
+
+    /** Returns the uids of the live jobs that have a term. The terms of nodes have none. */
+    public NavigableSet<String> jobUids(JobTerm term) {
+        return jobs.index().uids(term);
     }
 
     /** Returns the live elements of a live array, by name. */

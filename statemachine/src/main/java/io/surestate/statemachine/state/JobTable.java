@@ -17,6 +17,7 @@ import org.pcollections.TreePSet;
  * @param withInputs uids of the jobs that copy the results of others
  * @param backlogs by tenant, of those with pending jobs
  * @param classJobs the jobs that wait or run, by the holder of a class limit
+ * @param index serves the filters of lists
  * @param bytes estimated heap of all jobs, without their tasks
  */
 record JobTable(
@@ -27,6 +28,7 @@ record JobTable(
         TreePSet<String> withInputs,
         TreePMap<String, Backlog> backlogs,
         TreePMap<String, Long> classJobs,
+        JobIndex index,
         int running,
         int stopping,
         int nominated,
@@ -40,6 +42,7 @@ record JobTable(
             TreePSet.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
+            JobIndex.EMPTY,
             0,
             0,
             0,
@@ -96,7 +99,8 @@ record JobTable(
 
     /** A job keeps its uid and name, so only the other indexes drop it first. */
     private JobTable updating(JobEntry before, JobEntry entry) {
-        return unindexed(before, byUid, uidByName).indexed(entry, uidByName);
+        return unindexed(before, byUid, uidByName, index)
+                .indexed(entry, uidByName, index.updating(before.job(), entry.job()));
     }
 
     /** The same job with other tasks or spares. */
@@ -114,6 +118,7 @@ record JobTable(
                 withInputs,
                 backlogs,
                 classJobs,
+                index,
                 running,
                 stopping,
                 nominated,
@@ -122,11 +127,16 @@ record JobTable(
     }
 
     JobTable with(JobEntry entry) {
-        Job job = entry.job();
-        return indexed(entry, uidByName.plus(nameKey(job.getTenant(), job.getName()), job.getUid()));
+        return with(entry, index.with(entry.job()));
     }
 
-    private JobTable indexed(JobEntry entry, TreePMap<String, String> names) {
+    /** Adds a job, and takes an index that has it already. */
+    JobTable with(JobEntry entry, JobIndex terms) {
+        Job job = entry.job();
+        return indexed(entry, uidByName.plus(nameKey(job.getTenant(), job.getName()), job.getUid()), terms);
+    }
+
+    private JobTable indexed(JobEntry entry, TreePMap<String, String> names, JobIndex terms) {
         Job job = entry.job();
         JobPhase phase = job.getStatus().getPhase();
         Invariants.check(!isFinished(phase), "job %s in live state is %s", job.getUid(), phase);
@@ -138,6 +148,7 @@ record JobTable(
                 hasInputs(job) ? withInputs.plus(job.getUid()) : withInputs,
                 backlogsPlus(job.getTenant(), Backlog.of(job)),
                 classJobsPlus(job, 1),
+                terms,
                 running + (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
                 stopping + (JobGates.isStopping(phase) ? 1 : 0),
                 nominated + (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
@@ -147,10 +158,15 @@ record JobTable(
 
     JobTable without(JobEntry entry) {
         Job job = entry.job();
-        return unindexed(entry, byUid.minus(job.getUid()), uidByName.minus(nameKey(job.getTenant(), job.getName())));
+        return unindexed(
+                entry,
+                byUid.minus(job.getUid()),
+                uidByName.minus(nameKey(job.getTenant(), job.getName())),
+                index.without(job));
     }
 
-    private JobTable unindexed(JobEntry entry, TreePMap<String, JobEntry> jobs, TreePMap<String, String> names) {
+    private JobTable unindexed(
+            JobEntry entry, TreePMap<String, JobEntry> jobs, TreePMap<String, String> names, JobIndex terms) {
         Job job = entry.job();
         JobPhase phase = job.getStatus().getPhase();
         return new JobTable(
@@ -161,6 +177,7 @@ record JobTable(
                 withInputs.minus(job.getUid()),
                 backlogsPlus(job.getTenant(), Backlog.of(job).negated()),
                 classJobsPlus(job, -1),
+                terms,
                 running - (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
                 stopping - (JobGates.isStopping(phase) ? 1 : 0),
                 nominated - (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),

@@ -66,9 +66,12 @@ public final class StateLoader {
     public ClusterState build(long revision, long term) {
         allocations.forEach((node, stored) -> nodes = nodes.withLoaded(node, stored));
         JobTable table = JobTable.EMPTY;
+        JobIndex index = JobIndex.of(jobs.values());
         for (Job job : jobs.values()) {
-            table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
-                    .withSpares(spares.getOrDefault(job.getUid(), 0)));
+            table = table.with(
+                    JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
+                            .withSpares(spares.getOrDefault(job.getUid(), 0)),
+                    index);
         }
         ClusterState state = new ClusterState(
                 revision,

@@ -4,6 +4,8 @@ import java.util.Arrays;
 
 /** A column family of the state store. */
 public enum Family {
+    /** Indexes of history, which no digest covers. Its label is that of RocksDB's own family, so servers without them can open a snapshot. */
+    INDEX("default"),
     /** The last applied log position. */
     META("meta"),
     /** One row per live entity. */

@@ -88,10 +88,8 @@ final class RocksFiles {
         try (DBOptions options = new DBOptions();
                 ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()) {
             options.setMaxOpenFiles(OPEN_FILES_MAX).setSkipStatsUpdateOnDbOpen(true);
-            List<ColumnFamilyDescriptor> families = Stream.concat(
-                            Stream.of(RocksDB.DEFAULT_COLUMN_FAMILY),
-                            Arrays.stream(Family.values())
-                                    .map(family -> family.label().getBytes(StandardCharsets.UTF_8)))
+            List<ColumnFamilyDescriptor> families = Arrays.stream(Family.values())
+                    .map(family -> family.label().getBytes(StandardCharsets.UTF_8))
                     .map(name -> new ColumnFamilyDescriptor(name, familyOptions))
                     .toList();
             try (RocksDB db = RocksDB.openReadOnly(options, directory.toString(), families, handles)) {

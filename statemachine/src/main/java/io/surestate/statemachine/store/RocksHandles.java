@@ -115,7 +115,7 @@ final class RocksHandles implements AutoCloseable {
                         .setCacheIndexAndFilterBlocks(true)
                         .setFilterPolicy(owned(new BloomFilter(BLOOM_BITS_PER_KEY))));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
+
         for (Family family : Family.values()) {
             byte[] name = family.label().getBytes(StandardCharsets.UTF_8);
             descriptors.add(new ColumnFamilyDescriptor(

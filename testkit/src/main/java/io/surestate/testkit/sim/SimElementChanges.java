@@ -51,15 +51,39 @@ final class SimElementChanges {
         int last = IndexSet.parse(array.getSpec().getArray().getIndices()).max();
         String element = new ElementName(array.getUid(), random.nextInt(last + 1)).toString();
         AmendJob.Builder change = AmendJob.newBuilder();
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> amend("element-hold", array, element, change.setHeld(true));
             case 1 -> amend("element-release", array, element, change.setHeld(false));
             case 2 -> amend("element-priority", array, element, change.setPriority(random.nextInt(3)));
+            case 3 -> changeSeveral(array, last);
             default -> {
                 change.getChangesBuilder().setMaxRunning(random.nextInt(3));
                 amend("throttle", array, array.getUid(), change);
             }
         }
+    }
+
+    /** Holds or releases some elements, and cancels a range of them, in one command. */
+    private void changeSeveral(Job array, int last) {
+        Random random = world.random();
+        Envelope.Builder command = Envelope.newBuilder();
+        for (int index = random.nextInt(last + 1); index <= last; index += 1 + random.nextInt(3)) {
+            command.getChangeJobsBuilder()
+                    .addChangesBuilder()
+                    .getUpdateBuilder()
+                    .setTenant(array.getTenant())
+                    .setJob(new ElementName(array.getUid(), index).toString())
+                    .setHeld(random.nextBoolean());
+        }
+        int first = random.nextInt(last + 1);
+        command.getChangeJobsBuilder()
+                .addChangesBuilder()
+                .getCancelElementsBuilder()
+                .setIndices(first + "-" + (first + random.nextInt(2)))
+                .getArrayBuilder()
+                .setTenant(array.getTenant())
+                .setJob(array.getUid());
+        ask("several", array.getUid(), command);
     }
 
     /** Leaves out what the leader would refuse. */

@@ -201,6 +201,22 @@ class MembersTest {
     }
 
     @Test
+    void inOneRequestForSeveralJobsAColleagueChangesOnlyHisOwn() {
+        String own = submit(bob(), "bobs-job");
+
+        assertThat(fail(bob(), "slurm scontrol update job=" + uid + "," + own + " timelimit=5"))
+                .containsPattern("belongs to .?alice");
+        assertThat(cluster.api(bob()).job(own).getJob().getSpec().getTimeLimitMillis())
+                .isPositive();
+        assertThat(fail(bob(), "slurm scancel " + uid + " " + own)).containsPattern("belongs to .?alice");
+
+        assertThat(succeed(bob(), "job list --owner bob,alice"))
+                .contains("alices-job")
+                .doesNotContain("bobs-job");
+        assertThat(cluster.api(alice()).job(uid).getJob().getGeneration()).isEqualTo(1);
+    }
+
+    @Test
     void aColleagueGetsNeitherOutputNorFiles() {
         Channel bob = cluster.withToken(cluster.follower(), bob());
 

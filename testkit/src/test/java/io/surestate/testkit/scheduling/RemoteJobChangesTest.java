@@ -189,6 +189,11 @@ class RemoteJobChangesTest {
         assertThat(raised.exitCode()).isNotZero();
         assertThat(raised.err()).contains("did not reach tune_0, tune_1", "region west", "maxPriority");
         assertThat(east.succeed("job get tune_1 -o yaml")).contains("priority: 3");
+
+        east.succeed("job update tune_[0-1] --priority 4");
+        assertThat(west.succeed("job get tune-1.east -o yaml")).contains("priority: 4");
+        assertThat(east.run("job update tune_[0-1] --priority 7").err())
+                .contains("did not reach tune_0", "did not reach tune_1");
     }
 
     @Test

@@ -81,6 +81,7 @@ class SwarmTest {
                         "job-hold",
                         "job-element-hold",
                         "job-throttle",
+                        "job-several",
                         "job-requeue-finished",
                         "job-release",
                         "job-requeue",

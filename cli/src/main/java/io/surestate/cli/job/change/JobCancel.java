@@ -20,6 +20,10 @@ import io.surestate.command.follow.JobPhases;
 import io.surestate.command.follow.JobReader;
 import io.surestate.command.input.ConfirmationPrompt;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.job.JobBatches;
+import io.surestate.command.job.JobLookup;
+import java.util.List;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,13 +93,47 @@ public final class JobCancel extends ClusterCommand {
             throw CliException.usage(job + " (expected: indices such as [1-3,7])");
         }
         JobReader reader = new JobReader(context, session);
-        String array = reader.get(range.array()).getJob().getUid();
-        indices.stream().forEach(index -> {
+        Job whole = reader.get(range.array()).getJob();
+        String array = whole.getUid();
+        boolean together = generation == 0
+                && mutation.requestId().isEmpty()
+                && whole.getStatus().hasArray()
+                && new JobBatches(session).suits(indices.size());
+        IndexSet rest = together ? cancelTogether(session, whole, indices) : indices;
+        rest.stream().forEach(index -> {
             String element = new ElementName(array, index).toString();
             if (!JobPhases.isFinished(reader.get(element).getJob())) {
                 cancel(session, element, mutation.requestId().isEmpty() ? "" : mutation.requestId() + "." + index);
             }
         });
+    }
+
+    /** Cancels elements with one command. It stops at the first index that the array lacks, and returns that one if there is any. */
+    private IndexSet cancelTogether(Session session, Job array, IndexSet indices) {
+        IndexSet all = IndexSet.parse(array.getSpec().getArray().getIndices());
+        IndexSet known = IndexSet.of(indices.stream().takeWhile(all::contains));
+        IndexSet unfinished = IndexSet.of(IntStream.concat(
+                        IndexSet.parse(array.getStatus().getArray().getQueued()).stream(),
+                        live(session, array).stream())
+                .filter(known::contains));
+        if (unfinished.size() > 0) {
+            new JobBatches(session).cancel(List.of(array.getUid() + "_[" + unfinished + "]"), reason, force);
+            IndexSet stopping = live(session, array);
+            unfinished.stream()
+                    .forEach(index ->
+                            report(new ElementName(array.getName(), index).toString(), !stopping.contains(index)));
+        }
+        return IndexSet.of(indices.minus(known).stream().limit(1));
+    }
+
+    private static IndexSet live(Session session, Job array) {
+        return IndexSet.of(new JobLookup(session)
+                .elements(array, false).stream()
+                        .mapToInt(job -> job.getElement().getIndex()));
+    }
+
+    private void report(String name, boolean finished) {
+        context.out().println(name + (finished ? " cancelled" : " is being cancelled"));
     }
 
     private void cancel(Session session, String id, String requestId) {
@@ -118,8 +156,7 @@ public final class JobCancel extends ClusterCommand {
             }
             throw refused;
         }
-        context.out()
-                .println(answered.getName() + (JobPhases.isFinished(answered) ? " cancelled" : " is being cancelled"));
+        report(answered.getName(), JobPhases.isFinished(answered));
     }
 
     /** A finished job is refused as not found if it is given by name. */

@@ -1,16 +1,13 @@
 package io.surestate.cli.job.change;
 
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.UpdateJobRequest;
-import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
-import io.surestate.command.job.JobChangeLoop;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -34,24 +31,17 @@ public abstract class JobHold extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        JobChangeLoop.run(context, ElementIds.of(job, mutation), id -> change(session, id));
+        new JobUpdates(context, session, mutation)
+                .send(job, UpdateJobRequest.newBuilder().setHeld(held).build(), this::report);
         return ExitCode.DONE;
     }
 
-    private UpdateJobResponse change(Session session, String id) {
-        UpdateJobResponse reply = session.call(
-                JobsGrpc.getUpdateJobMethod(),
-                UpdateJobRequest.newBuilder()
-                        .setHeader(session.header(mutation.requestId()))
-                        .setJob(id)
-                        .setHeld(held)
-                        .build());
-        boolean started = reply.getJob().getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING;
+    private void report(String name, JobPhase phase) {
+        boolean started = phase != JobPhase.JOB_PHASE_PENDING;
         context.out()
-                .println(reply.getJob().getName()
+                .println(name
                         + (held ? " held" : " released")
                         + (held && started ? "; what has started keeps running" : ""));
-        return reply;
     }
 
     /** Sets the hold. */

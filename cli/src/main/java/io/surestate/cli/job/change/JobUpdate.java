@@ -1,9 +1,7 @@
 package io.surestate.cli.job.change;
 
 import io.surestate.api.v1.JobPatch;
-import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.UpdateJobRequest;
-import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.job.submit.SchedulingOptions;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
@@ -14,7 +12,6 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Times;
-import io.surestate.command.job.JobChangeLoop;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -111,15 +108,8 @@ public final class JobUpdate extends ClusterCommand {
         } else {
             ClusterLevel.of(session.status().getMeta()).requireJobChanges();
         }
-        JobChangeLoop.run(context, ElementIds.of(job, mutation), id -> {
-            UpdateJobResponse reply = session.call(
-                    JobsGrpc.getUpdateJobMethod(),
-                    request.setHeader(session.header(mutation.requestId()))
-                            .setJob(id)
-                            .build());
-            context.out().println(reply.getJob().getName() + " updated");
-            return reply;
-        });
+        new JobUpdates(context, session, mutation)
+                .send(job, request.build(), (name, phase) -> context.out().println(name + " updated"));
         return ExitCode.DONE;
     }
 

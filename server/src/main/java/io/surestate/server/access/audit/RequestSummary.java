@@ -4,7 +4,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.CancelJobsRequest;
 import io.surestate.api.v1.DeleteResourcesRequest;
+import io.surestate.api.v1.UpdateJobRequest;
+import io.surestate.api.v1.UpdateJobsRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -34,6 +37,12 @@ record RequestSummary(String tenant, String target) {
         }
         if (request instanceof DeleteResourcesRequest delete) {
             return listed(delete.getResourcesList(), reference -> reference.getKind() + "/" + reference.getName());
+        }
+        if (request instanceof CancelJobsRequest cancel) {
+            return listed(cancel.getJobsList(), job -> job);
+        }
+        if (request instanceof UpdateJobsRequest update) {
+            return listed(update.getUpdatesList(), UpdateJobRequest::getJob);
         }
         return first(request, TARGETS);
     }

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobUsage;
+import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.LossShare;
 import io.surestate.api.v1.Preallocation;
@@ -79,6 +80,13 @@ public record MemberReplies(Visibility visibility, UnaryOperator<String> owners)
         }
         if (shown instanceof GetJobResponse.Builder reply && reply.getJob().getRedacted()) {
             reply.getTasksBuilderList().forEach(task -> task.clearReason());
+        }
+        if (shown instanceof ListJobsResponse.Builder list) {
+            for (int i = 0; i < list.getTasksCount(); i++) {
+                if (list.getJobs(i).getRedacted()) {
+                    list.getTasksBuilder(i).getTasksBuilderList().forEach(task -> task.clearReason());
+                }
+            }
         }
         return shown.build();
     }

@@ -134,6 +134,7 @@ public final class GroupCommit {
                     RESIZE_JOB,
                     UPDATE_JOB,
                     AMEND_JOB,
+                    CHANGE_JOBS,
                     REQUEUE_JOB,
                     SIGNAL_JOB,
                     COMMIT_PLAN,

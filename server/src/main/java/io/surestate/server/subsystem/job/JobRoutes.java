@@ -30,8 +30,24 @@ public final class JobRoutes {
                                 "filter.phases",
                                 "filter.name_prefix",
                                 "filter.label_selector",
-                                "include_finished")
+                                "filter.owners",
+                                "filter.partitions",
+                                "filter.qos",
+                                "filter.nodes",
+                                "filter.array_uids",
+                                "filter.start_millis",
+                                "filter.end_millis",
+                                "include_finished",
+                                "oldest_first",
+                                "summary")
                         .returns(JobsPage.getDescriptor(), Representations::jobs),
+                new Route<>("POST /v1/jobs:cancel", JobsGrpc.getCancelJobsMethod(), "Cancel several jobs")
+                        .takes(Route.Body.ARGUMENTS),
+                new Route<>(
+                                "POST /v1/jobs:update",
+                                JobsGrpc.getUpdateJobsMethod(),
+                                "Hold, release or change several jobs")
+                        .takes(Route.Body.ARGUMENTS),
                 new Route<>("GET /v1/jobs/{job}", JobsGrpc.getGetJobMethod(), "Get a job and its tasks")
                         .bind("job", "tenant")
                         .returns(JobResource.getDescriptor(), Representations::job),

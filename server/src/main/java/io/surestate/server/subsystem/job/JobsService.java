@@ -4,13 +4,14 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.JobGates;
-import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.CancelJobResponse;
+import io.surestate.api.v1.CancelJobsRequest;
+import io.surestate.api.v1.ChangeJobsResponse;
 import io.surestate.api.v1.ExecRequest;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.FetchFilesRequest;
@@ -18,7 +19,6 @@ import io.surestate.api.v1.FetchFilesResponse;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobEventsRequest;
@@ -39,6 +39,7 @@ import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.UpdateJobRequest;
 import io.surestate.api.v1.UpdateJobResponse;
+import io.surestate.api.v1.UpdateJobsRequest;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
@@ -54,7 +55,6 @@ import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
-import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
@@ -80,7 +80,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final SchedulingLoop scheduling;
     private final TaskOutputs outputs;
     private final ExecRelay execs;
-    private final JobLists lists;
+    private final JobListing listing;
+    private final BulkChanges bulk;
     private final JobWaits waits;
     private final JobSubmitter submitter;
     private final PullProgress pulls;
@@ -113,7 +114,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         this.pages = api.pages();
         this.leader = api.leader();
         this.waits = new JobWaits(scheduling::waitReason);
-        this.lists = new JobLists(pages);
+        this.listing = new JobListing(api, waits);
+        this.bulk = new BulkChanges(mutations, propagation, hook.isPresent());
     }
 
     @Override
@@ -169,6 +171,16 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                             .setRevision(done.revision())
                             .build());
         });
+    }
+
+    @Override
+    public void cancelJobs(CancelJobsRequest request, StreamObserver<ChangeJobsResponse> caller) {
+        Replies.mutation(request, caller, () -> bulk.cancel(request));
+    }
+
+    @Override
+    public void updateJobs(UpdateJobsRequest request, StreamObserver<ChangeJobsResponse> caller) {
+        Replies.mutation(request, caller, () -> bulk.update(request));
     }
 
     @Override
@@ -364,31 +376,15 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void listJobs(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
-        Replies.read(caller, () -> {
-            Problems.require(LabelSelector.problem(
-                    "filter.labelSelector", request.getFilter().getLabelSelectorList()));
-            JobFilter filter = request.getFilter().toBuilder()
-                    .setTenant(Authorizer.queueFilter(request.getFilter().getTenant()))
-                    .build();
-            if (request.getIncludeWaitReasons() && !leader.leading() && canForward(request.getRead())) {
-                return leader.unary(JobsGrpc.getListJobsMethod(), request);
-            }
-            Visibility visibility = Visibility.current();
-            return pages.start(request.getRead(), request.getPage()).thenApply(start -> {
-                ListJobsResponse page = lists.jobs(filter, visibility, request.getIncludeFinished(), start);
-                return request.getIncludeWaitReasons()
-                        ? waits.addTo(page, start.view().state())
-                        : page;
-            });
-        });
+        listing.answer(request, caller);
     }
 
     @Override
     public void listJobEvents(ListJobEventsRequest request, StreamObserver<ListJobEventsResponse> caller) {
         Replies.read(caller, () -> {
             JobScope scope = JobScope.toRead(request.getTenant());
-            return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.events(scope, request.getJob(), start));
+            return pages.startOrContinue(request.getRead(), request.getPage())
+                    .thenApply(start -> new EventPages(pages).events(scope, request.getJob(), start));
         });
     }
 

@@ -103,8 +103,10 @@ final class LedgerLists {
 
     /** Page keys are allocation ids, so all changes of an allocation are on one page. */
     ListHistoryResponse history(ListHistoryRequest request, String tenant, Pages.Start start) {
-        ListHistoryResponse.Builder reply =
-                ListHistoryResponse.newBuilder().setRevision(start.view().revision());
+        ListHistoryResponse.Builder reply = ListHistoryResponse.newBuilder().setRevision(start.revision());
+        if (start.last().getContinued()) {
+            reply.setPage(start.last());
+        }
         HistoryReader history = start.view().history();
         PageFill fill = new PageFill(start);
         JobNames names = new JobNames(start.view());
@@ -114,8 +116,7 @@ final class LedgerLists {
         while (!ids.isEmpty()) {
             for (String id : ids) {
                 if (fill.full() || looked++ >= ALLOCATIONS_LOOKED_AT_MAX) {
-                    return reply.setPage(PageInfo.newBuilder().setNextPageToken(pages.next(start, last)))
-                            .build();
+                    return reply.setPage(pages.endingAt(start, last)).build();
                 }
                 List<Allocation> changes = history.changesOf(id, CHANGES_MAX);
                 boolean visible = tenant.isEmpty()

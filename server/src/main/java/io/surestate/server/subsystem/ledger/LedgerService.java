@@ -36,6 +36,7 @@ import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -48,11 +49,13 @@ import java.util.function.Function;
 public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     private final Mutations mutations;
     private final Pages pages;
+    private final ReadPool pool;
     private final LedgerLists lists;
 
     public LedgerService(Mutations mutations, ApiContext api) {
         this.mutations = mutations;
         this.pages = api.pages();
+        this.pool = api.pool();
         this.lists = new LedgerLists(pages);
     }
 
@@ -184,17 +187,21 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
 
     @Override
     public void listAllocations(ListAllocationsRequest request, StreamObserver<ListAllocationsResponse> caller) {
-        Replies.read(caller, () -> {
-            AllocationFilter filter = request.getFilter().toBuilder()
-                    .setTenant(Authorizer.queueFilter(request.getFilter().getTenant()))
-                    .build();
-            return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.allocations(
+        Replies.longRead(
+                caller,
+                () -> {
+                    Authorizer.queueFilter(request.getFilter().getTenant());
+                    return pages.start(request.getRead(), request.getPage());
+                },
+                start -> pool.submit("allocations", () -> {
+                    AllocationFilter filter = request.getFilter();
+                    return lists.allocations(
                             filter.toBuilder()
+                                    .setTenant(Authorizer.queueFilter(filter.getTenant()))
                                     .setJobUid(JobScope.uid(start.view(), filter.getJobUid()))
                                     .build(),
-                            start));
-        });
+                            start);
+                }));
     }
 
     @Override
@@ -207,22 +214,26 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
 
     @Override
     public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> caller) {
-        Replies.read(caller, () -> {
-            String tenant = Authorizer.queueFilter("");
-            if (request.getSubjectCase() == ListHistoryRequest.SubjectCase.SUBJECT_NOT_SET
-                    || (request.hasWithoutJob() && !request.getWithoutJob())) {
-                throw Problems.invalid("subject: empty (expected: allocation, device, node, jobUid or withoutJob)");
-            }
-            return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.history(
-                            request.hasJobUid()
-                                    ? request.toBuilder()
-                                            .setJobUid(JobScope.uid(start.view(), request.getJobUid()))
-                                            .build()
-                                    : request,
-                            tenant,
-                            start));
-        });
+        Replies.longRead(
+                caller,
+                () -> {
+                    if (request.getSubjectCase() == ListHistoryRequest.SubjectCase.SUBJECT_NOT_SET
+                            || (request.hasWithoutJob() && !request.getWithoutJob())) {
+                        throw Problems.invalid(
+                                "subject: empty (expected: allocation, device, node, jobUid or withoutJob)");
+                    }
+                    return pages.startOrContinue(request.getRead(), request.getPage());
+                },
+                start -> pool.submit(
+                        "history",
+                        () -> lists.history(
+                                request.hasJobUid()
+                                        ? request.toBuilder()
+                                                .setJobUid(JobScope.uid(start.view(), request.getJobUid()))
+                                                .build()
+                                        : request,
+                                Authorizer.queueFilter(""),
+                                start)));
     }
 
     private static String id(String field, String requested) {

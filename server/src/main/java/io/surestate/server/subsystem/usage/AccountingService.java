@@ -6,8 +6,8 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.LossLimits;
 import io.surestate.api.v1.AccountingGrpc;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetLossesRequest;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.ListLiveUsageResponse;
 import io.surestate.api.v1.ListUsageRequest;
@@ -18,70 +18,85 @@ import io.surestate.api.v1.PageRequest;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Replies;
-import io.surestate.server.error.Refused;
+import io.surestate.server.api.RequestDeadline;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.JobTerm;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The Accounting gRPC service. The leader answers, since only it hears what running tasks use. */
+/** The Accounting gRPC service. Only the leader hears what running tasks use, so others answer only for the time before those began. */
 final class AccountingService extends AccountingGrpc.AccountingImplBase {
     private static final Duration LOSS_WINDOW_DEFAULT = Duration.ofDays(7);
     private static final int LOSS_SHARES_DEFAULT = 10;
 
     private final ApiContext api;
-    private final Executor reader;
+    private final ReadPool reports;
     private final LiveJobUsages live;
     private final ClusterClock clock;
     private final UnaryOperator<LiveJobUsage> warnings;
 
-    /** @param reader runs what takes long or waits for the disk */
+    /**
+     * Describes a request that has been validated.
+     *
+     * @param endMillis is the end of its window, or 0 for the present
+     */
+    private record Report<R>(ReadPool pool, long endMillis, Function<StateView, R> read) {}
+
+    /** Creates the service, with a pool for the reports that are not read in pages. */
     AccountingService(
             ApiContext api,
-            Executor reader,
+            ReadPool reports,
             LiveJobUsages live,
             ClusterClock clock,
             UnaryOperator<LiveJobUsage> warnings) {
         this.warnings = warnings;
         this.clock = clock;
         this.api = api;
-        this.reader = reader;
+        this.reports = reports;
         this.live = live;
     }
 
     @Override
     public void listLiveUsage(ListLiveUsageRequest request, StreamObserver<ListLiveUsageResponse> caller) {
-        Replies.read(caller, () -> {
+        answer(AccountingGrpc.getListLiveUsageMethod(), request, caller, () -> {
             String tenant = Authorizer.queueFilter(request.getTenant());
             JobScope scope = JobScope.toRead(request.getTenant());
             int size = size(request.getPage());
             Problems.length("job", request.getJob(), ApiLimits.REASON_CHARS_MAX);
             Problems.range("idleMillis", request.getIdleMillis(), 0, Long.MAX_VALUE);
-            return onLeader(AccountingGrpc.getListLiveUsageMethod(), request, view -> {
-                Stream<JobEntry> jobs = request.getJob().isEmpty()
-                        ? view.state().jobsAfter(request.getPage().getToken()).stream()
-                                .filter(entry -> tenant.isEmpty()
-                                        || entry.job().getTenant().equals(tenant))
-                        : view
-                                .state()
-                                .job(RemoteJobs.requireLocal(scope.require(view, request.getJob()))
-                                        .getUid())
-                                .stream();
+            return new Report<>(api.pool(), 0, view -> {
+                Stream<String> uids = request.getJob().isEmpty()
+                        ? placedAfter(view.state(), request.getPage().getToken())
+                        : Stream.of(RemoteJobs.requireLocal(scope.require(view, request.getJob()))
+                                .getUid());
+                Stream<JobEntry> jobs = uids.flatMap(uid -> view.state().job(uid).stream())
+                        .filter(entry -> !request.getJob().isEmpty()
+                                || tenant.isEmpty()
+                                || entry.job().getTenant().equals(tenant));
                 return page(view.state(), jobs, request, size);
             });
         });
+    }
+
+    /** Returns the uids of the live jobs that do not wait in the queue, in their order. */
+    private static Stream<String> placedAfter(ClusterState state, String uid) {
+        return Stream.of(JobPhase.values())
+                .filter(phase -> phase != JobPhase.JOB_PHASE_PENDING)
+                .flatMap(phase -> state.jobUids(JobTerm.of(phase)).tailSet(uid, false).stream())
+                .sorted();
     }
 
     private ListLiveUsageResponse page(
@@ -103,7 +118,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
 
     @Override
     public void listUsage(ListUsageRequest request, StreamObserver<ListUsageResponse> caller) {
-        Replies.read(caller, () -> {
+        answer(AccountingGrpc.getListUsageMethod(), request, caller, () -> {
             String tenant = Authorizer.queueFilter(request.getTenant());
             int size = size(request.getPage());
             Problems.range("endMillis", request.getEndMillis(), 0, Long.MAX_VALUE);
@@ -112,7 +127,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
                     request.getStartMillis(),
                     0,
                     request.getEndMillis() == 0 ? Long.MAX_VALUE : request.getEndMillis());
-            return onLeader(AccountingGrpc.getListUsageMethod(), request, view -> {
+            return new Report<>(api.pool(), request.getEndMillis(), view -> {
                 long now = clock.millis() + view.state().meta().getWallOffsetMillis();
                 return new UsageReport(view, live.telemetry(), now, request.getStartMillis(), request.getEndMillis())
                         .page(tenant, request.getPage().getToken(), size);
@@ -122,11 +137,11 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
 
     @Override
     public void getLosses(GetLossesRequest request, StreamObserver<LossStatement> caller) {
-        Replies.read(caller, () -> {
+        answer(AccountingGrpc.getGetLossesMethod(), request, caller, () -> {
             String tenant = Authorizer.tenantFilter(request.getTenant());
             Problems.range("limit", request.getLimit(), 0, LossLimits.SHARES_MAX);
             Problems.range("endMillis", request.getEndMillis(), 0, Long.MAX_VALUE);
-            return onLeader(AccountingGrpc.getGetLossesMethod(), request, view -> {
+            return new Report<>(reports, request.getEndMillis(), view -> {
                 long now = clock.millis() + view.state().meta().getWallOffsetMillis();
                 long end = request.getEndMillis() == 0 ? now : Math.min(now, request.getEndMillis());
                 long start = request.getStartMillis() == 0
@@ -157,24 +172,33 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     /** Validates the page, whose token is a uid. */
     private static int size(PageRequest page) {
         Problems.range("page.size", page.getSize(), 0, ApiLimits.PAGE_SIZE_MAX);
-        if (!page.getToken().isEmpty() && !Ids.madeUpTo(page.getToken(), Long.MAX_VALUE)) {
+        if (!JobSearch.isPosition(page.getToken())) {
             throw Problems.invalid(Names.message("page.token", page.getToken(), "next_page_token of the page before"));
         }
         return page.getSize() == 0 ? ApiLimits.PAGE_SIZE_DEFAULT : page.getSize();
     }
 
-    private <Q, R> CompletableFuture<R> onLeader(
-            MethodDescriptor<Q, R> method, Q request, Function<StateView, R> answer) {
-        if (!api.leader().leading()) {
-            return api.leader().unary(method, request);
-        }
-        return api.reads().linearizable().thenCompose(view -> {
-            try {
-                return CompletableFuture.supplyAsync(() -> answer.apply(view), reader);
-            } catch (RejectedExecutionException busy) {
-                throw Refused.of(
-                        ErrorCode.ERROR_CODE_UNAVAILABLE, "usage: too many requests at once (expected: a retry later)");
-            }
-        });
+    private <Q, R> void answer(
+            MethodDescriptor<Q, R> method, Q request, StreamObserver<R> caller, Supplier<Report<R>> admission) {
+        Replies.longRead(
+                caller,
+                () -> {
+                    Report<R> report = admission.get();
+                    return api.reads().linearizable().thenApply(view -> Map.entry(report, view));
+                },
+                confirmed -> {
+                    Report<R> report = confirmed.getKey();
+                    StateView view = confirmed.getValue();
+                    return api.leader().leading() || isBeforeLiveTasks(view.state(), report.endMillis())
+                            ? report.pool().submit("usage", () -> report.read().apply(view))
+                            : api.leader().unary(method, request, RequestDeadline.longReadMillis());
+                });
+    }
+
+    private static boolean isBeforeLiveTasks(ClusterState state, long millis) {
+        return millis != 0
+                && state.nodes().stream()
+                        .flatMap(node -> node.allocations().stream())
+                        .noneMatch(allocation -> allocation.hasTask() && allocation.getCreatedMillis() <= millis);
     }
 }

@@ -17,24 +17,29 @@ import io.surestate.scheduler.losses.Owner;
 import io.surestate.server.subsystem.job.UnresponsiveNodes;
 import io.surestate.server.subsystem.job.batch.JobResolver;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.row.IndexRows.Period;
+import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.AllocationStates;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /** Derives a statement of losses from history. Reads the store: not for the leader loop. Single use. */
 final class LossReport {
-    /** History is not ordered by when things ended, so all of it is read, newest first, up to these bounds. */
+    /** The history of the window is read, newest first, up to these bounds. */
     private static final int JOBS_READ_MAX = 500_000;
 
     private static final int ALLOCATION_ROWS_READ_MAX = 3_000_000;
     private static final int ALLOCATIONS_MAX = 300_000;
-    private static final int JOBS_PER_READ = 1_000;
+    private static final int CHANGES_MAX = 100;
 
     private final StateView view;
     private final long nowMillis;
@@ -47,6 +52,9 @@ final class LossReport {
 
     /** The changes of the allocation that is being read, the last first. */
     private final List<Allocation> changes = new ArrayList<>();
+
+    /** These are the live allocations with devices that have not been read. */
+    private final Set<String> unread = new LinkedHashSet<>();
 
     private int rowsRead;
     private int allocations;
@@ -67,8 +75,7 @@ final class LossReport {
     /** @param tenant empty = the whole cluster */
     LossStatement statement(String tenant, int limit) {
         readJobs();
-        view.history().visitAllocations(this::read);
-        addAllocation();
+        readAllocations();
         return LossAccounting.of(nodes, new Demand(waits), startMillis, endMillis, tenant)
                 .statement(startMillis, endMillis, limit)
                 .setIncomplete(cut || UsageReport.mayBeIncomplete(view, startMillis, nowMillis))
@@ -76,27 +83,32 @@ final class LossReport {
     }
 
     private void readJobs() {
-        view.state().jobs().forEach(entry -> add(entry.job()));
-        List<Job> page = view.history().jobsBefore("", JOBS_PER_READ);
-        for (int read = 0; !page.isEmpty(); read += page.size()) {
-            if (read >= JOBS_READ_MAX) {
-                cut = true;
-                return;
-            }
-            page.forEach(this::add);
-            page = view.history().jobsBefore(page.get(page.size() - 1).getUid(), JOBS_PER_READ);
+        JobSearch search = UsageReport.jobsOf(view, "", startMillis, endMillis, "");
+        while (!search.hasEnded() && !search.hasRead(JOBS_READ_MAX, Long.MAX_VALUE)) {
+            search.step().ifPresent(this::add);
+        }
+        cut |= !search.hasEnded();
+    }
+
+    /** A live allocation may have had its last change before the window. */
+    private void readAllocations() {
+        view.state().nodes().stream()
+                .flatMap(node -> node.allocations().stream())
+                .filter(live -> LiveJobUsages.devicesMilli(live) > 0)
+                .forEach(live -> unread.add(live.getId()));
+        view.history().visitAllocations(new Period(startMillis, endMillis), this::read);
+        addAllocation();
+        for (String id : unread) {
+            changes.addAll(view.history().changesOf(id, CHANGES_MAX));
+            Collections.reverse(changes);
+            addAllocation();
         }
     }
 
     private void add(Job job) {
-        long finished = job.getStatus().getFinishedMillis();
         boolean wantsDevices = job.getSpec().getGroupsList().stream()
                 .anyMatch(group -> group.getAllDevices() || group.getResources().getDevicesCount() > 0);
-        if (!wantsDevices
-                || job.getStatus().hasArray()
-                || JobGates.isRemote(job)
-                || job.getCreatedMillis() > endMillis
-                || (finished != 0 && finished < startMillis)) {
+        if (!wantsDevices || job.getStatus().hasArray() || JobGates.isRemote(job)) {
             return;
         }
         cut |= job.getStatus().getEvents() >= JobLimits.JOB_EVENTS_MAX;
@@ -134,6 +146,7 @@ final class LossReport {
             addAllocation();
         }
         changes.add(change);
+        unread.remove(change.getId());
         boolean more = ++rowsRead < ALLOCATION_ROWS_READ_MAX && allocations < ALLOCATIONS_MAX;
         cut |= !more;
         return more;

@@ -6,6 +6,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobUsage;
 import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.LiveUsage;
@@ -15,14 +16,13 @@ import io.surestate.api.v1.TaskUsage;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.AllocationStates;
-import io.surestate.statemachine.state.JobEntry;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Adds up what jobs held and used in a window of time. Reads the store: not for the leader loop. Single use. */
 final class UsageReport {
@@ -32,6 +32,9 @@ final class UsageReport {
 
     /** A page ends after the job with which it has read so many allocations. */
     private static final int ALLOCATIONS_PER_PAGE = 10_000;
+
+    private static final int STEPS_PER_PAGE = 20_000;
+    private static final long BYTES_PER_PAGE = 16 << 20;
 
     private final StateView view;
     private final TelemetryCache telemetry;
@@ -49,41 +52,46 @@ final class UsageReport {
         this.endMillis = endMillis == 0 ? nowMillis : endMillis;
     }
 
-    /** Looks at so many jobs below a uid. Live and finished jobs are in one order, so one that ends between two pages counts once. */
+    /** Looks at so many jobs of the window below a uid. Live and finished jobs are in one order, so one that ends between two pages counts once. */
     ListUsageResponse page(String tenant, String before, int size) {
         ListUsageResponse.Builder reply =
                 ListUsageResponse.newBuilder().setIncomplete(mayBeIncomplete(view, startMillis, nowMillis));
-        List<Job> finished = view.history().jobsBefore(before, size);
-        Stream<Job> live =
-                view
-                        .state()
-                        .jobsAfter(
-                                finished.isEmpty()
-                                        ? ""
-                                        : finished.get(finished.size() - 1).getUid())
-                        .stream()
-                        .map(JobEntry::job)
-                        .takeWhile(job -> before.isEmpty() || job.getUid().compareTo(before) < 0);
-        List<Job> jobs = Stream.concat(finished.stream(), live)
-                .sorted(Comparator.comparing(Job::getUid).reversed())
-                .limit(size)
-                .toList();
-        for (Job job : jobs) {
-            if (tenant.isEmpty() || job.getTenant().equals(tenant)) {
-                usage(job).ifPresent(reply::addJobs);
-                if (JobGates.isRemote(job) && livedInWindow(job)) {
-                    reply.addRemoteJobsBuilder()
-                            .setUid(job.getUid())
-                            .setName(job.getName())
-                            .setRegion(RemoteJobs.region(job));
-                }
-            }
-            reply.getPageBuilder().setNextPageToken(job.getUid());
-            if (allocationsRead >= ALLOCATIONS_PER_PAGE) {
-                break;
+        JobSearch search = jobsOf(view, tenant, startMillis, endMillis, before);
+        int jobs = 0;
+        while (!search.hasEnded()
+                && jobs < size
+                && allocationsRead < ALLOCATIONS_PER_PAGE
+                && !search.hasRead(STEPS_PER_PAGE, BYTES_PER_PAGE)) {
+            Optional<Job> found = search.step();
+            if (found.isPresent()) {
+                add(reply, found.get());
+                jobs++;
             }
         }
+        if (!search.hasEnded()) {
+            reply.getPageBuilder().setNextPageToken(search.reached());
+        }
         return reply.build();
+    }
+
+    /** Searches the live and finished jobs of a window, newest first. */
+    static JobSearch jobsOf(StateView view, String tenant, long startMillis, long endMillis, String before) {
+        JobFilter filter = JobFilter.newBuilder()
+                .setTenant(tenant)
+                .setStartMillis(startMillis)
+                .setEndMillis(endMillis)
+                .build();
+        return new JobSearch(view, filter, List.of(), JobSearch.Scope.ALL, Order.NEWEST_FIRST, before);
+    }
+
+    private void add(ListUsageResponse.Builder reply, Job job) {
+        usage(job).ifPresent(reply::addJobs);
+        if (JobGates.isRemote(job)) {
+            reply.addRemoteJobsBuilder()
+                    .setUid(job.getUid())
+                    .setName(job.getName())
+                    .setRegion(RemoteJobs.region(job));
+        }
     }
 
     /** Deleted history is outside the window only if it went for its age, and older history than the window is left. */
@@ -97,13 +105,8 @@ final class UsageReport {
                                 .noneMatch(oldest -> oldest.endedMillis() != 0 && oldest.endedMillis() < startMillis));
     }
 
-    private boolean livedInWindow(Job job) {
-        long finished = job.getStatus().getFinishedMillis();
-        return job.getCreatedMillis() <= endMillis && (finished == 0 || finished >= startMillis);
-    }
-
     private Optional<JobUsage> usage(Job job) {
-        if (!livedInWindow(job)) {
+        if (JobGates.hasNeverStarted(job)) {
             return Optional.empty();
         }
         JobUsage.Builder sum = JobUsage.newBuilder()

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.usage;
 import io.grpc.BindableService;
 import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.LiveJobUsage;
+import io.surestate.server.api.ReadPool;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
@@ -13,7 +14,6 @@ import java.util.function.UnaryOperator;
 
 /** Reports what jobs use, and enforces idle policies. */
 public final class UsageSubsystem implements Subsystem {
-    private static final int READS_WAITING_MAX = 256;
 
     private final AccountingService service;
     private final IdleController idle;
@@ -24,7 +24,7 @@ public final class UsageSubsystem implements Subsystem {
         idle = new IdleController(server.controllers(), live);
         service = new AccountingService(
                 server.api(),
-                server.threads().worker("surestate-usage", READS_WAITING_MAX),
+                ReadPool.forReports(count -> server.threads().timers("surestate-usage", count)),
                 live,
                 server.controllers().clock(),
                 job -> stalls.apply(

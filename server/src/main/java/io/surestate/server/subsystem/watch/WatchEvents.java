@@ -68,7 +68,8 @@ final class WatchEvents {
     }
 
     private static Iterator<WatchEvent> ofJob(JobEntry entry, WatchScope scope) {
-        Stream<WatchEvent> job = Stream.of(entry.job()).filter(scope::passes).map(WatchEvents::event);
+        Stream<WatchEvent> job =
+                Stream.of(entry.job()).filter(scope::passes).map(scope::shown).map(WatchEvents::event);
         Stream<WatchEvent> tasks = entry.tasks().stream().filter(scope::passes).map(WatchEvents::event);
         return Stream.concat(job, tasks).iterator();
     }
@@ -117,14 +118,15 @@ final class WatchEvents {
 
         @Override
         public Iterator<WatchEvent> job(Change.JobPut change) {
-            return one(scope.passes(change.job()), event(change.job()));
+            return one(scope.passes(change.job()), event(scope.shown(change.job())));
         }
 
         @Override
         public Iterator<WatchEvent> jobFinished(Change.JobFinished change) {
             Job job = change.job();
             boolean passes = scope.passes(job);
-            Stream<WatchEvent> last = Stream.of(job).filter(it -> passes).map(WatchEvents::event);
+            Stream<WatchEvent> last =
+                    Stream.of(job).filter(it -> passes).map(scope::shown).map(WatchEvents::event);
             Stream<WatchEvent> tasks =
                     change.tasks().stream().filter(scope::passes).map(WatchEvents::event);
             Stream<WatchEvent> removed = Stream.of(job)

@@ -12,11 +12,13 @@ import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.WatchFilter;
+import io.surestate.server.api.JobSummary;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Ids;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +26,8 @@ import java.util.function.Supplier;
  * their job. Immutable.
  */
 final class WatchScope {
+    private static final JobSummary SUMMARY = new JobSummary(Set.of());
+
     private final WatchFilter filter;
     private final JobsByUid jobsByUid;
     private final String tenant;
@@ -149,6 +153,11 @@ final class WatchScope {
 
     boolean passes(Hold hold) {
         return holds() && ofTenant(hold.getTenant());
+    }
+
+    /** Returns as much of a job as the watcher wants. */
+    Job shown(Job job) {
+        return filter.getJobSummaries() ? SUMMARY.apply(job) : job;
     }
 
     /** The object as the watcher may see it; empty = it does not pass. */

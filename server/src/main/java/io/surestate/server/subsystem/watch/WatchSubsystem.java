@@ -39,6 +39,7 @@ public final class WatchSubsystem implements Subsystem {
                                 "filter.job_uid",
                                 "filter.label_selector",
                                 "filter.resource_kinds",
+                                "filter.job_summaries",
                                 "initial_list",
                                 "from_revision",
                                 "resume_token"));

@@ -74,6 +74,7 @@ public final class Representations {
                                 .setNodeState(state)
                                 .build()))
                 .setNextPageToken(reply.getPage().getNextPageToken())
+                .setContinued(reply.getPage().getContinued())
                 .setRevision(reply.getRevision())
                 .build();
     }

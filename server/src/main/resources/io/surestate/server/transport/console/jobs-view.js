@@ -11,7 +11,7 @@ import { entriesOf, QUEUE_ENTRIES_MAX, reasonOf, shortReason, waits } from './wa
 
 const POLL_MS = 2_000;
 const FINISHED_PAGES_MAX = 2;
-export const FINISHED = { includeFinished: true, phases: 'succeeded,failed,cancelled' };
+export const FINISHED = { includeFinished: true, summary: true, phases: 'succeeded,failed,cancelled' };
 
 /** @param {import('./main.js').Context} context */
 export function jobsView(context) {

@@ -26,7 +26,7 @@ export async function loadHistory(store, since, signal, ledgerJobs = LEDGER_JOBS
   };
 
   const active = new Map(store.jobs);
-  const finished = await list('jobs', 'jobs', FINISHED, signal, PAGES_MAX);
+  const finished = await list('jobs', 'jobs', { ...FINISHED, startMillis: Math.max(0, Math.floor(since)) }, signal, PAGES_MAX);
   const placed = new Set([...store.allocations.values()].map(({ task }) => task?.jobUid));
   const jobs = [
     ...[...active.values()].filter(({ status }) => status.attempt > 1),

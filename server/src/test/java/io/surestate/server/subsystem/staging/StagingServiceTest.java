@@ -35,7 +35,7 @@ class StagingServiceTest {
     @BeforeEach
     void serve() throws IOException {
         Reads reads = new Reads(server.core().applyLoop().views(), server.core().readIndex());
-        ApiContext api = new ApiContext(reads, null, new LeaderCalls(server.log(), "s1", null));
+        ApiContext api = new ApiContext(reads, null, null, new LeaderCalls(server.log(), "s1", null));
         String name = InProcessServerBuilder.generateName();
         grpc = InProcessServerBuilder.forName(name)
                 .directExecutor()

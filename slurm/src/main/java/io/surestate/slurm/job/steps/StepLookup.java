@@ -5,6 +5,7 @@ import io.surestate.api.StepLogFile;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStep;
 import io.surestate.api.v1.JobSteps;
 import io.surestate.api.v1.StepState;
@@ -31,6 +32,9 @@ import java.util.Optional;
 
 /** Finds the steps of jobs: those of ended tasks in the ledger, and those of running ones in their agents' last samples. */
 public final class StepLookup {
+    private static final List<JobPhase> WITH_STEPS =
+            List.of(JobPhase.JOB_PHASE_RUNNING, JobPhase.JOB_PHASE_FAILING, JobPhase.JOB_PHASE_CANCELLING);
+
     private final CliContext context;
     private final Session session;
     private final ClusterQueries cluster;
@@ -52,7 +56,7 @@ public final class StepLookup {
     public List<StepRow> running(List<StepId> ids, SlurmOptions filters) {
         JobSelection selection = new JobSelection(cluster, filters);
         List<Job> jobs = ids.isEmpty()
-                ? selection.since(0, false)
+                ? cluster.jobs().list(selection.filter().forServer().addAllPhases(WITH_STEPS), false)
                 : selection.byId(ids.stream().map(StepId::job).distinct().toList(), false);
         return selection.records(jobs, false).stream()
                 .filter(job -> job.state() == SlurmState.RUNNING || job.state() == SlurmState.COMPLETING)
@@ -69,10 +73,9 @@ public final class StepLookup {
                 || job.component().orElse(0) > 0) {
             return List.of();
         }
-        Optional<GetJobResponse> reply =
-                cluster.jobs().find(job.job().getTenant(), job.job().getUid());
-        List<Task> tasks = reply.map(GetJobResponse::getTasksList).orElse(List.of());
-        Map<String, JobSteps> live = reply.map(this::live).orElse(Map.of());
+        List<Task> tasks = cluster.jobs().tasks(job.job());
+        Map<String, JobSteps> live = live(
+                GetJobResponse.newBuilder().setJob(job.job()).addAllTasks(tasks).build());
         List<StepRow> rows = new ArrayList<>();
         long total = 0;
         for (Task task : tasks) {
@@ -89,7 +92,7 @@ public final class StepLookup {
         tasks.stream()
                 .filter(task -> task.getIndex() == 0
                         && task.getGroup().equals(job.group().getName())
-                        && hasScript(job.group()))
+                        && hasScript(job))
                 .forEach(task -> rows.add(0, script(job, task)));
         return rows;
     }
@@ -114,7 +117,18 @@ public final class StepLookup {
                 .map(own -> new StepLogFile(own.state().resolve("..").normalize()).records());
     }
 
-    /** Returns whether the group runs a batch script. The jobs of srun and salloc have none. */
+    /** Returns whether the job runs a batch script. Those of srun and salloc have none, and no output file. */
+    private boolean hasScript(JobRecord job) {
+        if (!BatchSupervisor.runs(job.group()) || !job.group().getOutput().isEmpty()) {
+            return BatchSupervisor.runs(job.group());
+        }
+        // A summary has neither the script nor the variable that tell.
+        return cluster.jobs()
+                .find(job.job().getTenant(), job.job().getUid())
+                .filter(whole -> hasScript(whole.getJob().getSpec().getGroups(0)))
+                .isPresent();
+    }
+
     private static boolean hasScript(TaskGroup group) {
         return BatchSupervisor.runs(group)
                 && !group.getCommandList().contains(InteractiveJob.SCRIPT)

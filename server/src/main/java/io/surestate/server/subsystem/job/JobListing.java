@@ -1,0 +1,65 @@
+package io.surestate.server.subsystem.job;
+
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.LabelSelector;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.JobFilter;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.ListJobsRequest;
+import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.server.api.ApiContext;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Pages;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Replies;
+import io.surestate.server.api.Visibility;
+import java.util.List;
+import java.util.Map;
+
+/** Answers ListJobs. Any server does, but only the leader knows why jobs wait. Thread-safe. */
+record JobListing(ApiContext api, JobWaits waits) {
+    void answer(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
+        boolean forwarded = request.getIncludeWaitReasons()
+                && !api.leader().leading()
+                && !request.getRead().getStale()
+                && !api.leader().leaderHint().isEmpty();
+        if (forwarded) {
+            Replies.read(caller, () -> api.leader().unary(JobsGrpc.getListJobsMethod(), admit(request)));
+            return;
+        }
+        String subject = Integer.toString(request.getFilter().getOwnersList().hashCode());
+        Replies.longRead(
+                caller,
+                () -> api.pages()
+                        .startOrContinue(request.getRead(), admit(request).getPage()),
+                start -> api.pool().submit(subject, () -> page(admit(request), start)));
+    }
+
+    private ListJobsResponse page(ListJobsRequest request, Pages.Start start) {
+        ListJobsResponse page = new JobPage(request, Visibility.current(), api.pages(), start).read();
+        return request.getIncludeWaitReasons() ? waits.addTo(page, start.view().state()) : page;
+    }
+
+    /** Validates the request, and confines it to the caller's tenant. */
+    private static ListJobsRequest admit(ListJobsRequest request) {
+        JobFilter filter = request.getFilter();
+        Problems.require(LabelSelector.problem("filter.labelSelector", filter.getLabelSelectorList()));
+        Map.<String, List<String>>of(
+                        "owners", filter.getOwnersList(),
+                        "tenants", filter.getTenantsList(),
+                        "partitions", filter.getPartitionsList(),
+                        "qos", filter.getQosList(),
+                        "nodes", filter.getNodesList(),
+                        "slurmNames", filter.getSlurmNamesList(),
+                        "uids", filter.getUidsList(),
+                        "arrayUids", filter.getArrayUidsList())
+                .forEach((name, values) ->
+                        Problems.range("values of filter." + name, values.size(), 0, ApiLimits.FILTER_VALUES_MAX));
+        Problems.range("values of variables", request.getVariablesCount(), 0, ApiLimits.SUMMARY_VARIABLES_MAX);
+        Problems.range("filter.endMillis", filter.getEndMillis(), 0, Long.MAX_VALUE);
+        Problems.range("filter.startMillis", filter.getStartMillis(), 0, Long.MAX_VALUE);
+        return request.toBuilder()
+                .setFilter(filter.toBuilder().setTenant(Authorizer.queueFilter(filter.getTenant())))
+                .build();
+    }
+}
