@@ -7,6 +7,7 @@ import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.api.ApiContext;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.ReadPool;
@@ -96,7 +97,7 @@ public final class ServerAssembly implements AutoCloseable {
                 Optional.ofNullable(config.tls()).map(files -> ServerTls.load(files, config.serverId()));
         DivergenceMarker.requireAbsent(config.dataDir());
         dataDir = DataDir.open(config, first);
-        threads = new ServerThreads(onFault);
+        threads = new ServerThreads(onFault, Callers::charged);
         replication = new ReplicationAssembly(config, dataDir, tls, threads, meters);
         ServerCore core = replication.core();
         long stateBytesMax = MemoryLimits.ofThisProcess().liveState();
@@ -156,7 +157,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile())),
                 settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
-                new RequestSubsystem(server, core.commit(), memory),
+                new RequestSubsystem(server, core.commit(), memory, core.applyLoop()::published),
                 new ClusterSubsystem(server, replication.replica(divergence::reported)),
                 new BackupSubsystem(server, config.backup(), replication.backupWriter()),
                 new DivergenceSubsystem(server, divergence),

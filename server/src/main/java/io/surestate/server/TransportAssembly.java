@@ -23,6 +23,7 @@ import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.monitoring.TlsMetrics;
 import io.surestate.server.transport.commands.CommandsService;
 import io.surestate.server.transport.console.WebConsole;
+import io.surestate.server.transport.grpc.CallOwner;
 import io.surestate.server.transport.grpc.GrpcEndpoint;
 import io.surestate.server.transport.grpc.MessageMemoryLimit;
 import io.surestate.server.transport.http.HttpEndpoint;
@@ -68,6 +69,7 @@ final class TransportAssembly implements AutoCloseable {
         // The last interceptor runs first. Access control needs parsed requests for the audit log.
         Function<BindableService, ServerServiceDefinition> intercepted = service -> ServerInterceptors.intercept(
                 service,
+                CallOwner.recorder(),
                 new LeaderHeader(server.api().leader()),
                 new RestoreGuard(server.controllers().views()),
                 access.interceptor(),

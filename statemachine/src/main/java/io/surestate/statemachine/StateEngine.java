@@ -2,12 +2,15 @@ package io.surestate.statemachine;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.v1.StateDigest;
+import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.RequestOutcome;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.statemachine.cluster.Restore;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryIndex;
 import io.surestate.statemachine.history.StoredHistory;
 import io.surestate.statemachine.row.ChangeApplier;
+import io.surestate.statemachine.row.OutcomeRows;
 import io.surestate.statemachine.row.StateRows;
 import io.surestate.statemachine.row.StoredState;
 import io.surestate.statemachine.state.Change;
@@ -108,12 +111,12 @@ public final class StateEngine implements AutoCloseable {
             }
             Core.EntryDecision decision = core.decide(state, entry);
             check.check(decision.next(), decision.changes());
+            List<Outcome> outcomes = new ReferencedOutcomes(entry, decision, applier::outcome).resolved();
             ByteString digest = applier.apply(state, decision.next(), decision.changes(), batch);
             index.apply(decision.changes(), batch);
             state = decision.next();
             digests = digests.plus(state.revision(), digest);
-            applied.add(new AppliedEntry(
-                    state.revision(), state.meta().getTimeMillis(), decision.outcomes(), decision.changes()));
+            applied.add(new AppliedEntry(state.revision(), state.meta().getTimeMillis(), outcomes, decision.changes()));
         }
         if (!batch.writes().isEmpty()) {
             applier.finish(state, batch);
@@ -148,6 +151,14 @@ public final class StateEngine implements AutoCloseable {
     /** The newest published view. */
     public StateView view() {
         return published.view();
+    }
+
+    /**
+     * Returns the whole outcome of a request that a view knows. A large one is read from the store, where it may have been
+     * acknowledged or forgotten since.
+     */
+    public Optional<RequestOutcome> whole(RequestOutcome known) {
+        return known.getOutcome().hasReference() ? OutcomeRows.read(store, known.getKey()) : Optional.of(known);
     }
 
     /** The digest at a revision, 0 = newest; empty where it is not kept. The server id is left empty. */

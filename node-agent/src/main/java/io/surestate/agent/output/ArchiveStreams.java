@@ -29,7 +29,7 @@ public final class ArchiveStreams {
     private final Supplier<Channel> leader;
     private final TaskArchive archives;
     private final Executor threads;
-    private final Semaphore slots = new Semaphore(AgentLimits.FETCHES_PER_NODE_MAX);
+    private final Semaphore slots = new Semaphore(AgentLimits.withReserve(AgentLimits.FETCHES_PER_NODE_MAX));
 
     /** Each archive occupies two of the threads. */
     public ArchiveStreams(Supplier<Channel> leader, TaskArchive archives, Executor threads) {

@@ -14,9 +14,9 @@ public final class ExecSessions {
     private final Supplier<Channel> leader;
     private final TaskExec entry;
     private final Executor threads;
-    private final Semaphore commands = new Semaphore(AgentLimits.EXECS_PER_NODE_MAX);
+    private final Semaphore commands = new Semaphore(AgentLimits.withReserve(AgentLimits.EXECS_PER_NODE_MAX));
     /** Counted apart, so that a browser's connections keep no step from starting. */
-    private final Semaphore connections = new Semaphore(AgentLimits.FORWARDS_PER_NODE_MAX);
+    private final Semaphore connections = new Semaphore(AgentLimits.withReserve(AgentLimits.FORWARDS_PER_NODE_MAX));
 
     /** @param threads takes four pieces of work for each command at one time, some of which wait long */
     public ExecSessions(Supplier<Channel> leader, TaskExec entry, Executor threads) {

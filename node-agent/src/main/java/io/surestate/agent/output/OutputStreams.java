@@ -69,7 +69,7 @@ public final class OutputStreams implements OutputService {
         OutputParts parts = new OutputParts(directories.apply(request.getAllocationId()), name);
         Stream stream = new Stream(request, reader(request, parts));
         AgentsGrpc.newStub(leader.get()).sendOutput(stream);
-        if (streams.size() >= AgentLimits.OUTPUT_STREAMS_MAX) {
+        if (streams.size() >= AgentLimits.withReserve(AgentLimits.OUTPUT_STREAMS_MAX)) {
             stream.refuse("output streams: " + streams.size() + " (expected: fewer than "
                     + AgentLimits.OUTPUT_STREAMS_MAX + " at one time)");
         } else if (!parts.exists() && !(request.getFollow() && runs.test(request.getAllocationId()))) {

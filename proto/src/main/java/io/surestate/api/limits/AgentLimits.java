@@ -90,4 +90,9 @@ public interface AgentLimits {
     long HELLO_AGAIN_MILLIS_MIN = 5_000;
 
     long HELLO_AGAIN_MILLIS_MAX = 300_000;
+
+    /** Returns how many streams an agent serves under one of these limits. The leader gives those beyond it only to principals that have few. */
+    static int withReserve(int limit) {
+        return limit + Math.max(2, limit / 8);
+    }
 }

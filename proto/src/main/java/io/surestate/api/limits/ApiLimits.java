@@ -34,6 +34,12 @@ public interface ApiLimits {
 
     int OUTCOME_BYTES_MAX = 64 << 10;
 
+    /** A server keeps a larger outcome only in its database. */
+    int OUTCOME_IN_HEAP_BYTES_MAX = 1 << 10;
+
+    /** The outcomes in the database may take this much, or twice the heap if that is more. */
+    long STORED_OUTCOMES_BYTES_MIN = 2L << 30;
+
     /** One request cancels or updates at most this many jobs. */
     int JOBS_PER_REQUEST_MAX = 500;
 

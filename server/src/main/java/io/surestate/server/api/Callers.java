@@ -38,6 +38,12 @@ public final class Callers {
         return Objects.requireNonNull(CURRENT.get(), "no caller in this context");
     }
 
+    /** Returns the principal to charge for work, or the empty string for the server's own work. It grants no access. */
+    public static String charged() {
+        Identity caller = CURRENT.get();
+        return caller == null ? "" : caller.getPrincipal();
+    }
+
     public static Context with(Context context, Identity caller) {
         return context.withValue(CURRENT, caller);
     }

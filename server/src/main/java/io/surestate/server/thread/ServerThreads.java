@@ -1,5 +1,7 @@
 package io.surestate.server.thread;
 
+import io.surestate.server.share.FairExecutor;
+import io.surestate.server.share.SharedLimit;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,6 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Runs a server's leader loop, request pool and background pools, and stops them. Thread-safe. */
 public final class ServerThreads implements AutoCloseable {
@@ -20,13 +23,18 @@ public final class ServerThreads implements AutoCloseable {
     private static final int REQUESTS_WAITING_MAX = 10_000;
 
     private final Consumer<Throwable> onFault;
+    private final Supplier<String> caller;
     private final List<ExecutorService> background = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService leaderLoop = timers("surestate-leader", 1);
     private final ThreadPoolExecutor requests = bounded("surestate-request", REQUEST_THREADS, REQUESTS_WAITING_MAX);
     private volatile boolean stopping;
 
-    /** @param onFault called when this server has a fatal error; the process must end */
-    public ServerThreads(Consumer<Throwable> onFault) {
+    /**
+     * @param onFault called when this server has a fatal error; the process must end
+     * @param caller names the principal for which the calling thread works
+     */
+    public ServerThreads(Consumer<Throwable> onFault, Supplier<String> caller) {
+        this.caller = caller;
         this.onFault = onFault;
         requests.allowCoreThreadTimeOut(true);
     }
@@ -43,16 +51,16 @@ public final class ServerThreads implements AutoCloseable {
         return pool;
     }
 
-    /** One thread, which rejects work while this many tasks wait. */
+    /** One thread, which serves callers in turns, and rejects the work of those with long queues while this many tasks wait. */
     public Executor worker(String name, int waitingMax) {
         return workers(name, 1, waitingMax);
     }
 
     /** As {@link #worker}, with several threads. */
     public Executor workers(String name, int threads, int waitingMax) {
-        ExecutorService pool = bounded(name, threads, waitingMax);
+        ExecutorService pool = Executors.newFixedThreadPool(threads, named(name));
         background.add(pool);
-        return pool;
+        return new FairExecutor(pool, SharedLimit.above((long) threads + waitingMax), caller);
     }
 
     private static ThreadPoolExecutor bounded(String name, int threads, int waitingMax) {

@@ -2,11 +2,15 @@ package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.limits.LogLimits;
+import io.surestate.log.v1.RequestKey;
+import io.surestate.log.v1.RequestOutcome;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.store.Family;
+import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -28,13 +32,16 @@ public final class ChangeApplier {
     /** Apart from the other rows, which they would displace. */
     private final LiveRowWriter outcomes;
 
+    /** The state does not hold these outcomes of the present batch, so they must reach the store with it. */
+    private final List<LiveRow> largeOutcomes = new ArrayList<>();
+
     private HistorySums history;
 
-    ChangeApplier(Sha256 sha, LiveSums live, HistorySums history) {
+    ChangeApplier(Sha256 sha, LiveSums live, HistorySums history, StateStore store) {
         this.sha = sha;
         this.live = live;
-        this.liveRows = new LiveRowWriter(sha, live);
-        this.outcomes = new LiveRowWriter(sha, live);
+        this.liveRows = new LiveRowWriter(sha, live, store);
+        this.outcomes = new LiveRowWriter(sha, live, store);
         this.history = history;
     }
 
@@ -43,6 +50,7 @@ public final class ChangeApplier {
         TouchedRows touched = new TouchedRows(after.revision());
         changes.forEach(change -> change.accept(touched));
         touched.live().forEach((row, value) -> writerOf(row).update(row, before, value.in(after), batch));
+        largeOutcomes.addAll(touched.largeOutcomes());
         writeHistory(touched.history(), after.revision(), batch);
         // The digest still covers deleted rows; deletions show in the cluster metadata.
         touched.deletedHistory().forEach(key -> batch.delete(Family.HISTORY, key));
@@ -57,6 +65,8 @@ public final class ChangeApplier {
     /** Ends a batch with the last applied log position. */
     public void finish(ClusterState last, StoreBatch batch) {
         liveRows.writeBack(DIRTY_ROWS_MAX, batch);
+        largeOutcomes.forEach(row -> outcomes.writeBack(row, batch));
+        largeOutcomes.clear();
         outcomes.writeBack(DIRTY_OUTCOMES_MAX, batch);
         ByteBuffer mark =
                 ByteBuffer.allocate(2 * Long.BYTES).putLong(last.term()).putLong(last.revision());
@@ -67,6 +77,11 @@ public final class ChangeApplier {
     public void flush(StoreBatch batch) {
         liveRows.writeBack(0, batch);
         outcomes.writeBack(0, batch);
+    }
+
+    /** Returns the whole outcome of a request that the state after the last applied entry knows. */
+    public RequestOutcome outcome(RequestKey key) {
+        return OutcomeRows.parse(outcomes.read(new LiveRow.OutcomeRow(key)));
     }
 
     private LiveRowWriter writerOf(LiveRow row) {

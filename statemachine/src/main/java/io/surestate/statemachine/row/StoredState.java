@@ -9,7 +9,6 @@ import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
-import io.surestate.log.v1.RequestOutcome;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.StateLoader;
@@ -37,7 +36,7 @@ public record StoredState(ClusterState state, TreeMap<Long, ByteString> digests,
         HistorySums history = store.get(Family.DIGEST, StateRows.HISTORY_SUMS)
                 .map(HistorySums::parse)
                 .orElse(HistorySums.NONE);
-        ChangeApplier applier = new ChangeApplier(sha, sums, history);
+        ChangeApplier applier = new ChangeApplier(sha, sums, history, store);
         Optional<ByteString> mark = store.get(Family.META, StateRows.APPLIED);
         if (mark.isEmpty()) {
             return new StoredState(ClusterState.empty(), new TreeMap<>(), applier);
@@ -70,7 +69,7 @@ public record StoredState(ClusterState state, TreeMap<Long, ByteString> digests,
                 case LiveRow.NODE -> loader.add(Node.parseFrom(value));
                 case LiveRow.ALLOCATION -> loader.add(Allocation.parseFrom(value));
                 case LiveRow.HOLD -> loader.add(Hold.parseFrom(value));
-                case LiveRow.OUTCOME -> loader.add(RequestOutcome.parseFrom(value));
+                case LiveRow.OUTCOME -> loader.add(OutcomeRows.load(value));
                 default ->
                     loader.add(ResourceKinds.ofTable(Byte.toUnsignedInt(key.byteAt(0)))
                             .orElseThrow(() -> new CorruptStateException("table " + key.byteAt(0)))

@@ -9,6 +9,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.OutcomeReferences;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ final class TouchedRows implements Change.Visitor<Integer> {
 
     private final Map<ByteString, Supplier<ByteString>> history = new LinkedHashMap<>();
     private final List<ByteString> deletedHistory = new ArrayList<>();
+    private final List<LiveRow> largeOutcomes = new ArrayList<>();
     private final long revision;
     private int allocationChanges;
     private int capacityChanges;
@@ -45,6 +47,10 @@ final class TouchedRows implements Change.Visitor<Integer> {
 
     Map<ByteString, Supplier<ByteString>> history() {
         return Collections.unmodifiableMap(history);
+    }
+
+    List<LiveRow> largeOutcomes() {
+        return Collections.unmodifiableList(largeOutcomes);
     }
 
     /** Keys of history rows that are deleted. */
@@ -159,7 +165,11 @@ final class TouchedRows implements Change.Visitor<Integer> {
 
     @Override
     public Integer outcome(Change.OutcomePut change) {
-        return touch(new LiveRow.OutcomeRow(change.outcome().getKey()), after -> Optional.of(change.outcome()));
+        LiveRow row = new LiveRow.OutcomeRow(change.outcome().getKey());
+        if (OutcomeReferences.isLarge(change.outcome())) {
+            largeOutcomes.add(row);
+        }
+        return touch(row, after -> Optional.of(change.outcome()));
     }
 
     @Override

@@ -31,7 +31,8 @@ public final class ClusterState {
             RequestTable.EMPTY,
             ResourceTable.EMPTY,
             DomainTable.EMPTY,
-            QuotaTable.DISABLED);
+            QuotaTable.DISABLED,
+            FootprintTable.EMPTY);
 
     private final long revision;
     private final long term;
@@ -43,6 +44,7 @@ public final class ClusterState {
     private final ResourceTable resources;
     private final DomainTable domains;
     private final QuotaTable quotas;
+    private final FootprintTable footprints;
 
     ClusterState(
             long revision,
@@ -54,7 +56,8 @@ public final class ClusterState {
             RequestTable requests,
             ResourceTable resources,
             DomainTable domains,
-            QuotaTable quotas) {
+            QuotaTable quotas,
+            FootprintTable footprints) {
         this.revision = revision;
         this.term = term;
         this.meta = meta;
@@ -65,6 +68,7 @@ public final class ClusterState {
         this.resources = resources;
         this.domains = domains;
         this.quotas = quotas;
+        this.footprints = footprints;
     }
 
     /** Returns the state before the first entry. */
@@ -315,6 +319,7 @@ public final class ClusterState {
                 .toList();
     }
 
+    /** Returns what is known of a request. Of an outcome that is large or was loaded from the store, that is only a {@linkplain OutcomeReferences reference}. */
     public Optional<RequestOutcome> outcome(RequestKey key) {
         return requests.outcome(key);
     }
@@ -355,6 +360,28 @@ public final class ClusterState {
     /** Returns the estimated heap of the outcomes and used ids of the key's tenant and principal. */
     public long outcomeBytesOfOwner(RequestKey key) {
         return requests.countOf(key).bytes();
+    }
+
+    /** Returns the estimated heap of the outcomes and used ids of a principal, in all tenants. */
+    public long outcomeBytesOf(String principal) {
+        return requests.countsOf(principal).mapToLong(RequestTable.Count::bytes).sum();
+    }
+
+    /** Returns the size of the outcomes that are only in the database. */
+    public long storedOutcomeBytes() {
+        return requests.storedBytes();
+    }
+
+    /** Returns a principal's part of {@link #storedOutcomeBytes}, in all tenants. */
+    public long storedOutcomeBytesOf(String principal) {
+        return requests.countsOf(principal)
+                .mapToLong(RequestTable.Count::storedBytes)
+                .sum();
+    }
+
+    /** Returns what the live jobs of each principal take. */
+    public FootprintTable footprints() {
+        return footprints;
     }
 
     /** Returns the objects of all resource kinds. */
@@ -417,7 +444,8 @@ public final class ClusterState {
     /** Returns the same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
-        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources, domains, quotas);
+        return new ClusterState(
+                newRevision, newTerm, meta, jobs, nodes, holds, requests, resources, domains, quotas, footprints);
     }
 
     public ClusterState apply(Change change) {
@@ -452,34 +480,47 @@ public final class ClusterState {
 
     ClusterState with(ClusterMeta changed) {
         NodeTable counting = nodes.counting(changed.getCountablesList());
-        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, resources, domains, quotas);
+        return new ClusterState(
+                revision, term, changed, jobs, counting, holds, requests, resources, domains, quotas, footprints);
     }
 
     private ClusterState with(DomainTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, resources, changed, quotas);
+        return new ClusterState(
+                revision, term, meta, jobs, nodes, holds, requests, resources, changed, quotas, footprints);
     }
 
     ClusterState with(QuotaTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, resources, domains, changed);
+        return new ClusterState(
+                revision, term, meta, jobs, nodes, holds, requests, resources, domains, changed, footprints);
+    }
+
+    ClusterState with(JobTable changed, FootprintTable changedFootprints) {
+        return new ClusterState(
+                revision, term, meta, changed, nodes, holds, requests, resources, domains, quotas, changedFootprints);
     }
 
     ClusterState with(JobTable changed) {
-        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, resources, domains, quotas);
+        return new ClusterState(
+                revision, term, meta, changed, nodes, holds, requests, resources, domains, quotas, footprints);
     }
 
     ClusterState with(NodeTable changed) {
-        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, resources, domains, quotas);
+        return new ClusterState(
+                revision, term, meta, jobs, changed, holds, requests, resources, domains, quotas, footprints);
     }
 
     ClusterState with(HoldTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, resources, domains, quotas);
+        return new ClusterState(
+                revision, term, meta, jobs, nodes, changed, requests, resources, domains, quotas, footprints);
     }
 
     ClusterState with(RequestTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, resources, domains, quotas);
+        return new ClusterState(
+                revision, term, meta, jobs, nodes, holds, changed, resources, domains, quotas, footprints);
     }
 
     ClusterState with(ResourceTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, changed, domains, quotas);
+        return new ClusterState(
+                revision, term, meta, jobs, nodes, holds, requests, changed, domains, quotas, footprints);
     }
 }

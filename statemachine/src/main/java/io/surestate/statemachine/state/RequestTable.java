@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -15,11 +16,12 @@ record RequestTable(
         TreePMap<RequestKey, RequestOutcome> byKey,
         TreePSet<Expiry> expiries,
         TreePMap<Owner, Count> perOwner,
-        long bytes) {
+        long bytes,
+        long storedBytes) {
     private static final Comparator<RequestKey> KEY_ORDER = RequestTable::compare;
 
     static final RequestTable EMPTY =
-            new RequestTable(TreePMap.empty(KEY_ORDER), TreePSet.empty(), TreePMap.empty(), 0);
+            new RequestTable(TreePMap.empty(KEY_ORDER), TreePSet.empty(), TreePMap.empty(), 0, 0);
 
     /** When an outcome may be forgotten. */
     record Expiry(long millis, RequestKey key) implements Comparable<Expiry> {
@@ -38,20 +40,21 @@ record RequestTable(
 
         @Override
         public int compareTo(Owner other) {
-            int byTenant = tenant.compareTo(other.tenant);
-            return byTenant != 0 ? byTenant : principal.compareTo(other.principal);
+            int byPrincipal = principal.compareTo(other.principal);
+            return byPrincipal != 0 ? byPrincipal : tenant.compareTo(other.tenant);
         }
     }
 
     /** How much is kept for one owner: outcomes, and ids that are used without one. */
-    record Count(int outcomes, int usedIds, long bytes) {
-        static final Count NONE = new Count(0, 0, 0);
+    record Count(int outcomes, int usedIds, long bytes, long storedBytes) {
+        static final Count NONE = new Count(0, 0, 0, 0);
 
         Count plus(RequestOutcome outcome, int more, long size) {
             long total = bytes + more * size;
+            long stored = storedBytes + more * OutcomeReferences.storedBytes(outcome);
             return outcome.hasOutcome()
-                    ? new Count(outcomes + more, usedIds, total)
-                    : new Count(outcomes, usedIds + more, total);
+                    ? new Count(outcomes + more, usedIds, total, stored)
+                    : new Count(outcomes, usedIds + more, total, stored);
         }
     }
 
@@ -73,7 +76,8 @@ record RequestTable(
                 TreePMap.fromSortedMap(byKey),
                 TreePSet.fromSortedSet(expiries),
                 TreePMap.fromSortedMap(perOwner),
-                bytes);
+                bytes,
+                perOwner.values().stream().mapToLong(Count::storedBytes).sum());
     }
 
     /** Not composed of {@link Comparator#comparing}, which is several times slower; each command compares about 100 keys. */
@@ -93,14 +97,22 @@ record RequestTable(
         return perOwner.getOrDefault(Owner.of(key), Count.NONE);
     }
 
-    RequestTable with(RequestOutcome outcome) {
+    /** Returns the counts of a principal, one for each tenant. */
+    Stream<Count> countsOf(String principal) {
+        return perOwner.subMap(new Owner("", principal), new Owner("", principal + '\0')).values().stream();
+    }
+
+    RequestTable with(RequestOutcome whole) {
+        RequestOutcome outcome = OutcomeReferences.inHeap(whole);
+        long stored = storedBytes + OutcomeReferences.storedBytes(outcome);
         RequestKey key = outcome.getKey();
         long size = HeapSize.of(outcome);
         Count count = countOf(key).plus(outcome, 1, size);
         TreePMap<RequestKey, RequestOutcome> more = byKey.plus(key, outcome);
         Expiry expiry = new Expiry(outcome.getExpiresMillis(), key);
         if (more.size() > byKey.size()) {
-            return new RequestTable(more, expiries.plus(expiry), perOwner.plus(Owner.of(key), count), bytes + size);
+            return new RequestTable(
+                    more, expiries.plus(expiry), perOwner.plus(Owner.of(key), count), bytes + size, stored);
         }
         RequestOutcome before = outcome(key).orElseThrow();
         long sizeBefore = HeapSize.of(before);
@@ -111,7 +123,8 @@ record RequestTable(
                         : expiries.minus(new Expiry(before.getExpiresMillis(), key))
                                 .plus(expiry),
                 perOwner.plus(Owner.of(key), count.plus(before, -1, sizeBefore)),
-                bytes + size - sizeBefore);
+                bytes + size - sizeBefore,
+                stored - OutcomeReferences.storedBytes(before));
     }
 
     RequestTable without(RequestKey key) {
@@ -122,6 +135,7 @@ record RequestTable(
                 byKey.minus(key),
                 expiries.minus(new Expiry(gone.getExpiresMillis(), key)),
                 left.equals(Count.NONE) ? perOwner.minus(Owner.of(key)) : perOwner.plus(Owner.of(key), left),
-                bytes - size);
+                bytes - size,
+                storedBytes - OutcomeReferences.storedBytes(gone));
     }
 }

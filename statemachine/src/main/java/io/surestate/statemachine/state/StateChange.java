@@ -12,13 +12,19 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
 
     @Override
     public ClusterState job(Change.JobPut change) {
-        return state.with(state.jobTable().with(change.job()));
+        JobTable jobs = state.jobTable().with(change.job());
+        boolean isNew = jobs.byUid().size() > state.jobTable().byUid().size();
+        return isNew
+                ? state.with(
+                        jobs,
+                        state.footprints().with(jobs.job(change.job().getUid()).orElseThrow()))
+                : state.with(jobs);
     }
 
     @Override
     public ClusterState jobFinished(Change.JobFinished change) {
         JobEntry entry = state.job(change.job().getUid()).orElseThrow();
-        return state.with(state.jobTable().without(entry));
+        return state.with(state.jobTable().without(entry), state.footprints().without(entry));
     }
 
     @Override

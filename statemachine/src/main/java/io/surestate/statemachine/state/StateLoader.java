@@ -60,7 +60,7 @@ public final class StateLoader {
     }
 
     public void add(RequestOutcome outcome) {
-        outcomes.add(outcome);
+        outcomes.add(OutcomeReferences.inHeap(outcome));
     }
 
     public ClusterState build(long revision, long term) {
@@ -73,6 +73,10 @@ public final class StateLoader {
                             .withSpares(spares.getOrDefault(job.getUid(), 0)),
                     index);
         }
+        FootprintTable footprints = FootprintTable.EMPTY;
+        for (JobEntry entry : table.byUid().values()) {
+            footprints = footprints.with(entry);
+        }
         ClusterState state = new ClusterState(
                 revision,
                 term,
@@ -83,7 +87,8 @@ public final class StateLoader {
                 RequestTable.of(outcomes),
                 resources,
                 DomainTable.of(resources, nodes.byName().values()),
-                QuotaTable.DISABLED);
+                QuotaTable.DISABLED,
+                footprints);
         return state.with(QuotaTable.of(state));
     }
 }

@@ -10,6 +10,7 @@ import io.surestate.api.Tokens;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.Role;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestKey;
@@ -100,8 +101,9 @@ public final class Mutations {
                 ? envelope.getHoldPlan().getPlan()
                 : envelope.getCommitPlan().getPlan();
         RestoreGuard.checkRevision(reads.newest(), "plan.seenRevision", plan.getSeenRevision());
-        Function<StateView, Optional<Refused>> refusal = view ->
-                memory.refusal(view.state(), envelope).or(() -> ask.refusal().apply(view));
+        boolean isAdmin = isAdmin();
+        Function<StateView, Optional<Refused>> refusal = view -> memory.refusal(view.state(), envelope, isAdmin)
+                .or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
                         ? reads.linearizable().thenApply(Callers.bound(view -> validate(view, refusal, envelope)))
                         : decide(withIdentity(command, header, ask), refusal))
@@ -156,17 +158,19 @@ public final class Mutations {
     }
 
     private CompletableFuture<CommandOutcome> decide(Envelope command, Function<StateView, Optional<Refused>> refusal) {
-        return propose(command, refusal).thenApply(done -> atFirst(command.getRequest(), done));
+        return propose(command, refusal).thenApply(done -> atFirst(command, done));
     }
 
     /** A request that was decided before gets that revision too: a watch from there on misses nothing of what it did. */
-    private CommandOutcome atFirst(RequestKey request, CommandOutcome done) {
+    private CommandOutcome atFirst(Envelope command, CommandOutcome done) {
         return reads.newest()
                 .state()
-                .outcome(request)
+                .outcome(command.getRequest())
                 .filter(known -> known.getRevision() < done.revision()
                         && known.hasOutcome()
-                        && known.getOutcome().equals(done.outcome()))
+                        && (known.getOutcome().hasReference()
+                                ? known.getFingerprint().equals(command.getFingerprint())
+                                : known.getOutcome().equals(done.outcome())))
                 .map(known -> new CommandOutcome(known.getRevision(), done.outcome()))
                 .orElse(done);
     }
@@ -191,7 +195,11 @@ public final class Mutations {
     }
 
     private CompletableFuture<CommandOutcome> commit(Envelope command) {
-        return memory.reserving(() -> reads.newest().state(), command, commit::submit);
+        return memory.reserving(() -> reads.newest().state(), command, isAdmin(), commit::submit);
+    }
+
+    private static boolean isAdmin() {
+        return Callers.current().getRole() == Role.ROLE_ADMIN;
     }
 
     private CommandOutcome validate(StateView view, Function<StateView, Optional<Refused>> refusal, Envelope command) {

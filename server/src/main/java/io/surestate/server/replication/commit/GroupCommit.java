@@ -10,6 +10,8 @@ import io.surestate.log.v1.RequestKey;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.log.ProposalFailedException;
 import io.surestate.server.replication.log.ReplicatedLog;
+import io.surestate.server.share.SharedCounter;
+import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayDeque;
@@ -42,10 +44,11 @@ public final class GroupCommit {
     /** In-flight count per request; bounded like the commands. */
     private final Map<RequestKey, Integer> requests = new HashMap<>();
 
+    private final SharedCounter pendingCommands = new SharedCounter(SharedLimit.above(LogLimits.PENDING_COMMANDS_MAX));
+    private final SharedCounter pendingBytes;
     private int entriesInFlight;
-    private int pendingCommands;
+
     private long waitingBytes;
-    private long pendingBytes;
 
     private record Waiting(Envelope command, int bytes, CompletableFuture<CommandOutcome> answer) {}
 
@@ -56,6 +59,7 @@ public final class GroupCommit {
     public GroupCommit(ReplicatedLog log, ClusterClock clock, Supplier<ClusterMeta> cluster, long pendingBytesMax) {
         this.cluster = cluster;
         this.pendingBytesMax = pendingBytesMax;
+        this.pendingBytes = new SharedCounter(SharedLimit.above(pendingBytesMax));
         this.log = log;
         this.clock = clock;
     }
@@ -73,15 +77,15 @@ public final class GroupCommit {
         }
         Waiting mine = new Waiting(command, bytes, new CompletableFuture<>());
         synchronized (lock) {
-            if (sheds(command) && full(bytes)) {
-                return CompletableFuture.failedFuture(Refused.exhausted(
-                        "pending commands: " + pendingCommands + ", " + pendingBytes + " bytes (expected: fewer than "
-                                + LogLimits.PENDING_COMMANDS_MAX + " and " + pendingBytesMax + " bytes)"));
+            if (sheds(command) && full(command.getPrincipal(), bytes)) {
+                return CompletableFuture.failedFuture(Refused.exhausted("pending commands: " + pendingCommands.used()
+                        + ", " + pendingBytes.used() + " bytes (expected: fewer than " + LogLimits.PENDING_COMMANDS_MAX
+                        + " and " + pendingBytesMax + " bytes)"));
             }
             waiting.add(mine);
             waitingBytes += bytes;
-            pendingCommands++;
-            pendingBytes += bytes;
+            pendingCommands.acquire(command.getPrincipal(), 1);
+            pendingBytes.acquire(command.getPrincipal(), bytes);
             if (command.hasRequest()) {
                 requests.merge(command.getRequest(), 1, Integer::sum);
             }
@@ -112,9 +116,7 @@ public final class GroupCommit {
 
     /** Commands accepted and not answered yet. */
     public int pending() {
-        synchronized (lock) {
-            return pendingCommands;
-        }
+        return (int) pendingCommands.used();
     }
 
     /** An entry without commands: carries cluster time into the log. */
@@ -122,8 +124,8 @@ public final class GroupCommit {
         return log.propose(entry(List.of())).thenApply(AppliedEntry::revision);
     }
 
-    private boolean full(int bytes) {
-        return pendingCommands >= LogLimits.PENDING_COMMANDS_MAX || pendingBytes + bytes > pendingBytesMax;
+    private boolean full(String principal, int bytes) {
+        return !pendingCommands.admits(principal, 1) || !pendingBytes.admits(principal, bytes);
     }
 
     /** Reports, node transitions and releases free resources and are never shed. */
@@ -204,7 +206,7 @@ public final class GroupCommit {
     }
 
     private boolean isEntryDue() {
-        int commandsInFlight = pendingCommands - waiting.size();
+        int commandsInFlight = pending() - waiting.size();
         boolean enough = waiting.size() >= Math.min(commandsInFlight, LogLimits.ENTRY_COMMANDS_MAX)
                 || waitingBytes >= LogLimits.ENTRY_BYTES_MAX;
         return !waiting.isEmpty() && entriesInFlight < ENTRIES_IN_FLIGHT_MAX && enough;
@@ -232,7 +234,7 @@ public final class GroupCommit {
         log.propose(entry).whenComplete((applied, failure) -> {
             synchronized (lock) {
                 entriesInFlight--;
-                pendingCommands -= group.size();
+
                 group.forEach(this::over);
             }
             proposeWhatWaits();
@@ -246,7 +248,8 @@ public final class GroupCommit {
     }
 
     private void over(Waiting command) {
-        pendingBytes -= command.bytes;
+        pendingCommands.release(command.command.getPrincipal(), 1);
+        pendingBytes.release(command.command.getPrincipal(), command.bytes);
         requests.computeIfPresent(command.command.getRequest(), (key, times) -> times == 1 ? null : times - 1);
     }
 

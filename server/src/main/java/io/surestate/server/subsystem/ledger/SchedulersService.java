@@ -70,7 +70,9 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
             PlaceGangRequest admitted = admit(request);
             Context call = Context.current();
             return api.leader().leading()
-                    ? api.reads().linearizable().thenCompose(view -> search(view.state(), admitted, call))
+                    ? api.reads()
+                            .linearizable()
+                            .thenCompose(Callers.bound(view -> search(view.state(), admitted, call)))
                     : api.leader().unary(SchedulersGrpc.getPlaceGangMethod(), request);
         });
     }

@@ -12,6 +12,7 @@ import io.surestate.api.v1.Preallocation;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.error.Refused;
@@ -60,7 +61,7 @@ final class ForecastService extends ForecastsGrpc.ForecastsImplBase {
                     .build();
             Context call = Context.current();
             return api.leader().leading()
-                    ? api.reads().linearizable().thenCompose(view -> enqueue(own, call))
+                    ? api.reads().linearizable().thenCompose(Callers.bound(view -> enqueue(own, call)))
                     : api.leader().unary(ForecastsGrpc.getGetForecastMethod(), own);
         });
     }

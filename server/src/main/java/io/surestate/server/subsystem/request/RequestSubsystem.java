@@ -7,13 +7,18 @@ import io.surestate.server.replication.commit.GroupCommit;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.StateEngine;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Looking up, sealing and acknowledging the outcomes of requests. */
-public record RequestSubsystem(ServerContext server, GroupCommit commit, StateMemoryLimit memory) implements Subsystem {
+public record RequestSubsystem(
+        ServerContext server, GroupCommit commit, StateMemoryLimit memory, Supplier<Optional<StateEngine>> engine)
+        implements Subsystem {
     @Override
     public List<BindableService> services() {
-        return List.of(new RequestsService(commit, memory, server.api()));
+        return List.of(new RequestsService(commit, memory, engine, server.api()));
     }
 
     @Override

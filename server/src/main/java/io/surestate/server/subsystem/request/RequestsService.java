@@ -5,6 +5,7 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.AcknowledgeOutcomesResponse;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetOutcomeRequest;
 import io.surestate.api.v1.GetOutcomeResponse;
 import io.surestate.api.v1.RequestState;
@@ -27,8 +28,10 @@ import io.surestate.server.api.request.StateMemoryLimit;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.replication.commit.GroupCommit;
+import io.surestate.statemachine.StateEngine;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The Requests gRPC service: looks up, seals and acknowledges request outcomes. The leader answers, since only it knows
@@ -37,10 +40,14 @@ import java.util.concurrent.CompletableFuture;
 public final class RequestsService extends RequestsGrpc.RequestsImplBase {
     private final GroupCommit commit;
     private final StateMemoryLimit memory;
+    private final Supplier<Optional<StateEngine>> engine;
     private final Reads reads;
     private final LeaderCalls leader;
 
-    public RequestsService(GroupCommit commit, StateMemoryLimit memory, ApiContext api) {
+    /** @param engine is empty while a snapshot is being installed */
+    public RequestsService(
+            GroupCommit commit, StateMemoryLimit memory, Supplier<Optional<StateEngine>> engine, ApiContext api) {
+        this.engine = engine;
         this.memory = memory;
         this.commit = commit;
         this.reads = api.reads();
@@ -64,7 +71,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
         RequestKey key = Mutations.key(tenant, id);
         boolean inFlight = commit.inFlight(key);
         return reads.linearizable().thenApply(view -> {
-            Optional<RequestOutcome> known = view.state().outcome(key);
+            Optional<RequestOutcome> known = view.state().outcome(key).flatMap(this::whole);
             return known.map(RequestsService::reported)
                     .orElseGet(() -> GetOutcomeResponse.newBuilder()
                             .setRequestId(id)
@@ -75,6 +82,13 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
                             .setRevision(view.revision())
                             .build());
         });
+    }
+
+    private Optional<RequestOutcome> whole(RequestOutcome known) {
+        return engine.get()
+                .orElseThrow(() -> Refused.of(
+                        ErrorCode.ERROR_CODE_UNAVAILABLE, "server: installs a snapshot (expected: try again)"))
+                .whole(known);
     }
 
     /** An in-flight request precedes the seal in the log, so its outcome is the answer. */

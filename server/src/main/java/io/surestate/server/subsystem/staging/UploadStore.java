@@ -12,6 +12,7 @@ import io.surestate.manifest.Quantity;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.disk.Directories;
+import io.surestate.server.share.SharedLimit;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -28,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The uploads on this server's disk, as {@code TENANT/UPLOAD/PART}. One thread at a time; calls block. */
@@ -44,6 +47,15 @@ final class UploadStore {
 
     /** By tenant; empty before the first write. */
     private Optional<Map<String, Long>> used = Optional.empty();
+
+    /** Who has written each upload since this server started. The disk does not say, so older ones count for nobody. */
+    private final Map<Path, Written> written = new HashMap<>();
+
+    private record Written(String tenant, String principal, long bytes) {
+        Written plus(Written more) {
+            return new Written(tenant, principal, bytes + more.bytes);
+        }
+    }
 
     UploadStore(Path root, long tenantBytesMax, long bytesMax) {
         this.root = root;
@@ -74,7 +86,7 @@ final class UploadStore {
         long growth = Math.max(PART_BYTES_MIN, part.getData().size()) - (Files.exists(file) ? charged(file) : 0);
         Files.createDirectories(root);
         if (growth > 0) {
-            requireSpace(tenant, growth);
+            requireSpace(tenant, part.getKey().getPrincipal(), growth);
         }
         Files.createDirectories(directory);
         Path partial = root.resolve(".partial");
@@ -85,22 +97,33 @@ final class UploadStore {
         }
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
         used().merge(tenant, growth, Long::sum);
+        written.merge(directory, new Written(tenant, part.getKey().getPrincipal(), growth), Written::plus);
         for (Path level : List.of(directory, root.resolve(tenant), root, root.resolve(".."))) {
             Directories.sync(level);
         }
     }
 
-    private void requireSpace(String tenant, long growth) throws IOException {
+    private void requireSpace(String tenant, String principal, long growth) throws IOException {
         long total = used().values().stream().mapToLong(Long::longValue).sum();
-        if (used().getOrDefault(tenant, 0L) + growth > tenantBytesMax) {
+        Predicate<Written> own = upload -> upload.principal().equals(principal);
+        LongSupplier ownInTenant =
+                () -> writtenBytes(own.and(upload -> upload.tenant().equals(tenant)));
+        if (!SharedLimit.above(tenantBytesMax).admits(used().getOrDefault(tenant, 0L), ownInTenant, growth)) {
             throw full("of tenant " + tenant, "at most " + Quantity.formatBytes(tenantBytesMax));
         }
-        if (total + growth > bytesMax) {
+        if (!SharedLimit.above(bytesMax).admits(total, () -> writtenBytes(own), growth)) {
             throw full("of all tenants", "at most " + Quantity.formatBytes(bytesMax));
         }
         if (Files.getFileStore(root).getUsableSpace() < FREE_BYTES_MIN) {
             throw full("on the servers' disks", Quantity.formatBytes(FREE_BYTES_MIN) + " free beside them");
         }
+    }
+
+    private long writtenBytes(Predicate<Written> selected) {
+        return written.values().stream()
+                .filter(selected)
+                .mapToLong(Written::bytes)
+                .sum();
     }
 
     private static Refused full(String whose, String expected) {
@@ -130,6 +153,7 @@ final class UploadStore {
                                 - Files.getLastModifiedTime(upload).toMillis()
                         > StagingLimits.UNUSED_MILLIS) {
                     Directories.delete(upload);
+                    written.remove(upload);
                 }
             }
             if (children(tenant).isEmpty()) {

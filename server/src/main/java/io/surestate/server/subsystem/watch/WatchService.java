@@ -9,11 +9,14 @@ import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.RequestDeadline;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.error.Refused;
+import io.surestate.server.share.SharedCounter;
+import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.resource.ResourceKind;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -32,7 +34,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final WatchOpening opening;
     private final Executor executor;
     private final LongSupplier monotonicNanos;
-    private final AtomicInteger open = new AtomicInteger();
+    private final SharedCounter open = new SharedCounter(SharedLimit.above(WatchLimits.WATCHERS_MAX));
     private final Set<WatchStream> running = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean waking = new AtomicBoolean();
 
@@ -71,15 +73,18 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
 
     @Override
     public void watchChanges(WatchRequest request, StreamObserver<WatchResponse> caller) {
-        if (open.incrementAndGet() > WatchLimits.WATCHERS_MAX) {
-            open.decrementAndGet();
-            caller.onError(Refused.exhausted("watchers: " + WatchLimits.WATCHERS_MAX + " (expected: fewer than "
-                            + WatchLimits.WATCHERS_MAX + ")")
+        String principal = Callers.charged();
+        if (!open.tryAcquire(principal, 1)) {
+            caller.onError(Refused.exhausted(
+                            "watchers: " + open.used() + " (expected: fewer than " + WatchLimits.WATCHERS_MAX + ")")
                     .toGrpc());
             return;
         }
         WatchStream stream = new WatchStream(
-                (ServerCallStreamObserver<WatchResponse>) caller, executor, monotonicNanos, this::forget);
+                (ServerCallStreamObserver<WatchResponse>) caller,
+                executor,
+                monotonicNanos,
+                ended -> forget(ended, principal));
         try {
             VisibleResources resources = VisibleResources.of(
                     "filter.resourceKinds", request.getFilter().getResourceKindsList());
@@ -116,8 +121,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "watch: not confirmed in time (expected: a quorum)"));
     }
 
-    private void forget(WatchStream stream) {
+    private void forget(WatchStream stream, String principal) {
         running.remove(stream);
-        open.decrementAndGet();
+        open.release(principal, 1);
     }
 }

@@ -4,12 +4,15 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.replication.apply.ApplyListeners;
+import io.surestate.server.share.SharedCounter;
+import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.WebhookDeliveries;
 import io.surestate.statemachine.state.Change;
 import java.net.URI;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -82,6 +85,7 @@ final class WebhookController implements Controller, ApplyListeners {
     private final Sender sender;
     private final Consumer<String> results;
     private final Map<String, Progress> noted = new LinkedHashMap<>();
+    private final SharedCounter notedByOwner = new SharedCounter(SharedLimit.above(NOTED_MAX));
     private final Map<String, Integer> inFlight = new HashMap<>();
     /** When each rate-limited URL takes its next call. It gets one at a time, until it has no more waiting. */
     private final Map<URI, Long> pausedUntil = new HashMap<>();
@@ -142,10 +146,13 @@ final class WebhookController implements Controller, ApplyListeners {
 
     /** Returns false if the delivery is dropped. */
     private boolean add(WebhookDelivery delivery) {
-        Optional<URI> url = destinations.allowed(delivery.getUrl()).filter(any -> noted.size() < NOTED_MAX);
-        url.ifPresentOrElse(
-                allowed -> noted.put(delivery.getName(), new Progress(delivery, allowed, wallMillis.getAsLong())),
-                () -> results.accept("dropped"));
+        Optional<URI> url =
+                destinations.allowed(delivery.getUrl()).filter(any -> notedByOwner.admits(delivery.getOwner(), 1));
+        if (url.isEmpty()) {
+            results.accept("dropped");
+        } else if (noted.put(delivery.getName(), new Progress(delivery, url.get(), wallMillis.getAsLong())) == null) {
+            notedByOwner.acquire(delivery.getOwner(), 1);
+        }
         return url.isPresent();
     }
 
@@ -154,7 +161,14 @@ final class WebhookController implements Controller, ApplyListeners {
     }
 
     private void expire() {
-        noted.values().removeIf(call -> (call.done || !leading) && (call.isStored() || !isRecent(call.delivery)));
+        List<WebhookDelivery> over = noted.values().stream()
+                .filter(call -> (call.done || !leading) && (call.isStored() || !isRecent(call.delivery)))
+                .map(call -> call.delivery)
+                .toList();
+        for (WebhookDelivery delivery : over) {
+            noted.remove(delivery.getName());
+            notedByOwner.release(delivery.getOwner(), 1);
+        }
     }
 
     @Override
@@ -191,7 +205,8 @@ final class WebhookController implements Controller, ApplyListeners {
         outbox.deleteFinished(now);
         Set<String> sequences = new HashSet<>();
         Set<URI> busy = new HashSet<>();
-        List<Progress> open = noted.values().stream().filter(call -> !call.done).toList();
+        List<Progress> open =
+                inTurns(noted.values().stream().filter(call -> !call.done).toList());
         open.stream().filter(call -> call.sending).forEach(call -> busy.add(call.url));
         pausedUntil.keySet().retainAll(open.stream().map(call -> call.url).collect(Collectors.toSet()));
         for (Progress call : open) {
@@ -202,6 +217,14 @@ final class WebhookController implements Controller, ApplyListeners {
                 send(call);
             }
         }
+    }
+
+    /** Takes the owners in turns, so that the backlog of one does not delay the others at a receiver that they share. */
+    private static List<Progress> inTurns(List<Progress> calls) {
+        Map<String, Integer> counts = new HashMap<>();
+        Map<Progress, Integer> turns = new HashMap<>();
+        calls.forEach(call -> turns.put(call, counts.merge(call.delivery.getOwner(), 1, Integer::sum)));
+        return calls.stream().sorted(Comparator.comparing(turns::get)).toList();
     }
 
     private boolean isDue(Progress call, long now, Set<URI> busy) {

@@ -25,12 +25,11 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private final ByteBudget arrivals;
     private final ByteBudget requests;
     private final ByteBudget replies;
-    private long arrivedBytes;
-    private long requestBytes;
-    private long replyBytes;
+    private final ByteBudget.Lease arriving;
+    private final ByteBudget.Lease parsed;
+    private final ByteBudget.Lease unread;
     private boolean ended;
 
     /** From here on the service may act, so the request can no longer be refused. */
@@ -38,9 +37,11 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private volatile boolean refused;
 
-    LimitedCall(ServerCall<Q, R> call, ByteBudget arrivals, ByteBudget requests, ByteBudget replies) {
+    LimitedCall(ServerCall<Q, R> call, CallOwner owner, ByteBudget arrivals, ByteBudget requests, ByteBudget replies) {
         super(call);
-        this.arrivals = arrivals;
+        this.arriving = arrivals.lease(owner);
+        this.parsed = requests.lease(owner);
+        this.unread = replies.lease(owner);
         this.requests = requests;
         this.replies = replies;
     }
@@ -51,8 +52,8 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** More of the request has arrived. */
     synchronized void receiving(long bytes) {
-        if (!delivered && resize(arrivals, arrivedBytes, arrivedBytes + bytes)) {
-            arrivedBytes += bytes;
+        if (!delivered) {
+            resize(arriving, arriving.bytes() + bytes);
         }
     }
 
@@ -119,8 +120,8 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                     ErrorCode.ERROR_CODE_TOO_LARGE,
                     "request: " + (bytes >> 20) + "Mi in memory (expected: at most " + (most >> 20)
                             + "Mi; fewer entries, or a larger SURESTATED_HEAP on all servers)"));
-        } else if (resize(requests, requestBytes, bytes)) {
-            requestBytes = bytes;
+        } else {
+            resize(parsed, bytes);
         }
     }
 
@@ -144,8 +145,7 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private synchronized void sendCounted(R message, int bytes) {
         releaseSent();
-        if (resize(replies, replyBytes, replyBytes + bytes)) {
-            replyBytes += bytes;
+        if (resize(unread, unread.bytes() + bytes)) {
             super.sendMessage(message);
         }
     }
@@ -158,12 +158,12 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
-    private boolean resize(ByteBudget budget, long from, long to) {
+    private boolean resize(ByteBudget.Lease lease, long to) {
         if (ended || refused) {
             return false;
         }
         try {
-            budget.resize(from, to);
+            lease.resize(to);
             return true;
         } catch (Refused exhausted) {
             refuse(exhausted);
@@ -187,21 +187,18 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     synchronized void releaseSent() {
-        if (replyBytes > 0 && (ended || isReady())) {
-            replies.resize(replyBytes, 0);
-            replyBytes = 0;
+        if (unread.bytes() > 0 && (ended || isReady())) {
+            unread.resize(0);
         }
     }
 
     private void releaseArrived() {
-        arrivals.resize(arrivedBytes, 0);
-        arrivedBytes = 0;
+        arriving.resize(0);
     }
 
     private void releaseRequest() {
         releaseArrived();
-        requests.resize(requestBytes, 0);
-        requestBytes = 0;
+        parsed.resize(0);
     }
 
     synchronized void end() {

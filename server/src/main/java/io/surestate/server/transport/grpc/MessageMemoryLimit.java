@@ -50,17 +50,18 @@ public final class MessageMemoryLimit extends ServerStreamTracer.Factory impleme
             // Agents' sessions and exec streams have flow control of their own.
             return next.startCall(call, headers);
         }
-        LimitedCall<Q, R> limited = new LimitedCall<>(call, arrivals, requests, replies);
+        LimitedCall<Q, R> limited = new LimitedCall<>(call, ARRIVALS.get().owner, arrivals, requests, replies);
         ARRIVALS.get().listener = limited::receiving;
         return new LimitedListener<>(limited, next.startCall(limited, headers));
     }
 
     private static final class Arrivals extends ServerStreamTracer {
+        private final CallOwner owner = new CallOwner();
         private volatile LongConsumer listener = bytes -> {};
 
         @Override
         public Context filterContext(Context context) {
-            return context.withValue(ARRIVALS, this);
+            return owner.attachTo(context.withValue(ARRIVALS, this));
         }
 
         @Override

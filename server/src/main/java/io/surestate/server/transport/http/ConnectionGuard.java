@@ -17,20 +17,22 @@ import org.eclipse.jetty.util.Callback;
 
 /** Refuses plain text on a TLS port and connections beyond the limit, and closes those that never finish their headers. */
 final class ConnectionGuard extends Handler.Wrapper {
-    static final int CONNECTIONS_MAX = 4_096;
+
     private static final long SWEEP_SECONDS = 5;
     private static final int SWEEPS_WITHOUT_REQUEST_MAX = 6;
     private static final int BUSY = Integer.MIN_VALUE;
 
     private final Connector connector;
+    private final ConnectionShares shares;
     private final boolean tlsRequired;
 
     /** Sweeps since each connection's last request. Jetty's idle timeout starts anew with every byte. */
     private final Map<EndPoint, Integer> waiting = new ConcurrentHashMap<>();
 
-    ConnectionGuard(Connector connector, boolean tlsRequired, Handler next) {
+    ConnectionGuard(Connector connector, ConnectionShares shares, boolean tlsRequired, Handler next) {
         super(next);
         this.connector = connector;
+        this.shares = shares;
         this.tlsRequired = tlsRequired;
     }
 
@@ -56,13 +58,13 @@ final class ConnectionGuard extends Handler.Wrapper {
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "this port requires TLS (expected: https://)"));
         }
-        int open = connector.getConnectedEndPoints().size();
-        return open <= CONNECTIONS_MAX
+        return shares.serves(connection)
                 ? Optional.empty()
                 : Optional.of(JsonReplies.problem(
                         HttpStatus.SERVICE_UNAVAILABLE_503,
                         ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
-                        "connections: " + open + " (expected: at most " + CONNECTIONS_MAX + "; try another server)"));
+                        "connections: " + shares.open() + " (expected: at most "
+                                + shares.limit().common() + "; try another server)"));
     }
 
     /** Repeats until the server stops. */

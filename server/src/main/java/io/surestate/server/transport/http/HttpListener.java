@@ -1,5 +1,6 @@
 package io.surestate.server.transport.http;
 
+import io.surestate.server.share.SharedLimit;
 import io.surestate.tls.TlsContexts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 final class HttpListener implements AutoCloseable {
     private static final int THREADS_MAX = 16;
     private static final int THREADS_MIN = 2;
+    private static final int CONNECTIONS_MAX = 4_096;
     private static final int BACKLOG = 256;
     static final int HEADER_BYTES_MAX = 32 << 10;
     private static final long IDLE_MILLIS_MAX = 30_000;
@@ -36,6 +38,10 @@ final class HttpListener implements AutoCloseable {
 
     /** Binds the port. */
     HttpListener(InetSocketAddress address, Optional<SSLContext> tls, Handler handler) {
+        this(address, tls, handler, new ConnectionShares(SharedLimit.above(CONNECTIONS_MAX), BACKLOG));
+    }
+
+    HttpListener(InetSocketAddress address, Optional<SSLContext> tls, Handler handler, ConnectionShares shares) {
         QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
         threads.setName("surestate-http");
         threads.setDaemon(true);
@@ -48,11 +54,12 @@ final class HttpListener implements AutoCloseable {
         connector.setAcceptQueueSize(BACKLOG);
         connector.setIdleTimeout(IDLE_MILLIS_MAX);
         server.addConnector(connector);
-        guard = new ConnectionGuard(connector, tls.isPresent(), handler);
+        connector.addEventListener(shares);
+        guard = new ConnectionGuard(connector, shares, tls.isPresent(), handler);
         server.setHandler(guard);
         server.setErrorHandler(new ProtocolErrors());
         // Some more are accepted, to be refused with a reason.
-        server.addBean(new NetworkConnectionLimit(ConnectionGuard.CONNECTIONS_MAX + BACKLOG, connector));
+        server.addBean(new NetworkConnectionLimit((int) shares.limit().max() + BACKLOG, connector));
         try {
             connector.open();
         } catch (IOException cannotListen) {

@@ -21,21 +21,21 @@ final class BodyReader {
     static final long SECONDS_MAX = 10;
 
     private final Request request;
-    private final ByteBudget budget;
+    private final ByteBudget.Lease lease;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final CompletableFuture<String> text = new CompletableFuture<>();
 
-    private BodyReader(Request request, ByteBudget budget) {
+    private BodyReader(Request request, ByteBudget.Lease lease) {
         this.request = request;
-        this.budget = budget;
+        this.lease = lease;
     }
 
     /** Fails with {@link Refused}, a {@code TimeoutException}, or the error of the connection. */
-    static CompletableFuture<String> read(Request request, ByteBudget budget) {
+    static CompletableFuture<String> read(Request request, ByteBudget.Lease lease) {
         if (request.getLength() > FileLimits.MANIFEST_BYTES_MAX) {
             return CompletableFuture.failedFuture(tooLarge());
         }
-        BodyReader reader = new BodyReader(request, budget);
+        BodyReader reader = new BodyReader(request, lease);
         Request.addCompletionListener(request, failure -> reader.release());
         reader.readAvailable();
         return reader.text.orTimeout(SECONDS_MAX, TimeUnit.SECONDS);
@@ -71,14 +71,14 @@ final class BodyReader {
             throw tooLarge();
         }
         if (!text.isDone()) {
-            budget.resize(bytes.size(), size);
+            lease.resize(size);
             bytes.writeBytes(BufferUtil.toArray(data));
         }
     }
 
     private synchronized void release() {
         text.cancel(false);
-        budget.resize(bytes.size(), 0);
+        lease.resize(0);
     }
 
     private String decode() {

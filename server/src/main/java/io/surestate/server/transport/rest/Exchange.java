@@ -18,6 +18,7 @@ import io.surestate.server.access.auth.LocalCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.transport.grpc.ByteBudget;
+import io.surestate.server.transport.grpc.CallOwner;
 import io.surestate.server.transport.http.JsonReplies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +50,8 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
     private final Route<Q, R> route;
     private final Request request;
     private final Response response;
-    private final ByteBudget bodies;
+    private final Backend backend;
+    private final CallOwner owner = new CallOwner();
     private final Executor serial;
     private final ResponseWriter out;
     private final ClientCall<Q, R> call;
@@ -58,17 +60,18 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
     private boolean closed;
 
     /** What all exchanges share. */
-    record Backend(Channel channel, ByteBudget bodies, ByteBudget replies) {}
+    record Backend(Channel channel, ExchangeOwners owners, ByteBudget bodies, ByteBudget replies) {}
 
     Exchange(Route<Q, R> route, Backend backend, Request request, Response response, Callback callback) {
         this.route = route;
         this.request = request;
         this.response = response;
-        this.bodies = backend.bodies();
+        this.backend = backend;
         Executor inOrder = new SerializedExecutor();
         Executor pool = request.getComponents().getExecutor();
         this.serial = step -> pool.execute(() -> inOrder.execute(step));
-        this.out = new ResponseWriter(response, callback, backend.replies(), serial);
+        this.out =
+                new ResponseWriter(response, callback, () -> backend.replies().lease(owner), serial);
         this.requestId = route.has("header") ? RequestBinder.requestId(request) : "";
         // Only streaming calls get onReady, which says that access control has passed.
         this.call = backend.channel()
@@ -85,7 +88,10 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         request.addFailureListener(failure -> serial.execute(out::abort));
         serial.execute(() -> {
             if (!out.ended()) {
-                call.start(this, LocalCalls.headers(credentials));
+                Metadata headers = LocalCalls.headers(credentials);
+                Runnable forget = backend.owners().register(owner, headers);
+                Request.addCompletionListener(request, failure -> forget.run());
+                call.start(this, headers);
                 call.request(1);
                 Request.addCompletionListener(request, failure -> serial.execute(this::cancel));
             }
@@ -103,7 +109,7 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
     public void onReady() {
         if (!admitted && !out.ended()) {
             admitted = true;
-            BodyReader.read(request, bodies)
+            BodyReader.read(request, backend.bodies().lease(owner))
                     .thenAcceptAsync(this::send, serial)
                     .whenCompleteAsync(
                             (sent, failure) -> {

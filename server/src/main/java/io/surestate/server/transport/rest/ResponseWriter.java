@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Response;
@@ -17,7 +18,7 @@ import org.eclipse.jetty.util.Callback;
 final class ResponseWriter {
     private final Response response;
     private final Callback callback;
-    private final ByteBudget budget;
+    private final Supplier<ByteBudget.Lease> leases;
     private final Executor serial;
 
     /** Completes when everything so far is written. */
@@ -26,10 +27,10 @@ final class ResponseWriter {
     private boolean started;
     private boolean ended;
 
-    ResponseWriter(Response response, Callback callback, ByteBudget budget, Executor serial) {
+    ResponseWriter(Response response, Callback callback, Supplier<ByteBudget.Lease> leases, Executor serial) {
         this.response = response;
         this.callback = callback;
-        this.budget = budget;
+        this.leases = leases;
         this.serial = serial;
     }
 
@@ -44,11 +45,11 @@ final class ResponseWriter {
 
     /** Queues a chunk; throws {@link Refused} if too much is unread over all clients. */
     CompletableFuture<Void> write(ByteBuffer chunk, boolean last) {
-        int size = chunk.remaining();
-        budget.resize(0, size);
+        ByteBudget.Lease lease = leases.get();
+        lease.resize(chunk.remaining());
         started = true;
         written = written.thenCompose(before -> Callback.Completable.with(done -> response.write(last, chunk, done)));
-        written.whenComplete((done, failure) -> budget.resize(size, 0));
+        written.whenComplete((done, failure) -> lease.resize(0));
         if (last) {
             ended = true;
             callback.completeWith(written);

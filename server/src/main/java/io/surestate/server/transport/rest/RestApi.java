@@ -55,9 +55,11 @@ public final class RestApi extends Handler.Abstract {
             long bytesMax,
             boolean authenticated) {
         AnonymousInProcessSocketAddress address = new AnonymousInProcessSocketAddress();
+        ExchangeOwners owners = new ExchangeOwners();
         this.services = InProcessServerBuilder.forAddress(address)
                 .executor(executor)
                 .addServices(guarded)
+                .intercept(owners)
                 .build();
         this.channel = InProcessChannelBuilder.forAddress(address)
                 .directExecutor()
@@ -66,6 +68,7 @@ public final class RestApi extends Handler.Abstract {
         // A body takes several times its size once it is parsed.
         this.backend = new Exchange.Backend(
                 channel,
+                owners,
                 new ByteBudget("HTTP requests", SMALL_BODY_BYTES, bytesMax / 8),
                 new ByteBudget("HTTP replies that clients have not read", SMALL_REPLY_BYTES, bytesMax));
         this.authenticated = authenticated;

@@ -2,8 +2,10 @@ package io.surestate.server.api.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Secret;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -18,6 +20,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateMemoryLimitTest {
     private final LoneServer server = LoneServer.leading();
@@ -52,12 +56,12 @@ class StateMemoryLimitTest {
     @Test
     void countsJobsThatAreBeingCommitted() {
         CompletableFuture<String> first = new CompletableFuture<>();
-        limit.reserving(server::state, submit(wide), command -> first);
+        limit.reserving(server::state, submit(wide), false, command -> first);
 
-        assertThat(limit.reserving(server::state, submit(wide), CompletableFuture::completedFuture))
+        assertThat(limit.reserving(server::state, submit(wide), false, CompletableFuture::completedFuture))
                 .isCompletedExceptionally();
         first.completeExceptionally(new IllegalStateException("no quorum"));
-        assertThat(limit.reserving(server::state, submit(wide), CompletableFuture::completedFuture))
+        assertThat(limit.reserving(server::state, submit(wide), false, CompletableFuture::completedFuture))
                 .isCompleted();
     }
 
@@ -98,5 +102,95 @@ class StateMemoryLimitTest {
                                 .setCancelJob(CancelJob.getDefaultInstance())
                                 .build()))
                 .isEmpty();
+    }
+
+    private static Envelope submitAs(String principal, int tasks) {
+        Job job = LoneServer.job("job", tasks, 100).toBuilder()
+                .setPrincipal(principal)
+                .build();
+        return submit(job).toBuilder().setPrincipal(principal).build();
+    }
+
+    /** Adds copies of a job without their tasks' rows, which admission does not read. */
+    private static ClusterState plus(ClusterState state, Envelope submission, int copies) {
+        ClusterState after = state;
+        for (int i = 0; i < copies; i++) {
+            String uid = "job-" + after.counts().liveJobs();
+            after = after.apply(new Change.JobPut(submission.getSubmitJob().getJob().toBuilder()
+                    .setUid(uid)
+                    .setName(uid)
+                    .build()));
+        }
+        return after;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 175000, live jobs: 175000 of 200000", "5000, 175, live tasks: 875000 of 1000000"})
+    void theLastJobsAndTasksAreKeptForOthersAndForAdmins(int tasks, int jobs, String message) {
+        StateMemoryLimit memory = new StateMemoryLimit(1L << 40);
+        Envelope loop = submitAs("loop", tasks);
+        ClusterState almost = plus(server.state(), loop, jobs - 1);
+        ClusterState full = plus(almost, loop, 1);
+
+        assertThat(memory.refusal(almost, loop)).isEmpty();
+        assertThat(memory.refusal(full, loop).orElseThrow()).hasMessageStartingWith(message);
+        assertThat(memory.refusal(full, loop, true)).isEmpty();
+        assertThat(memory.refusal(full, submitAs("ada", tasks))).isEmpty();
+
+        var unused = memory.reserving(() -> almost, loop, false, command -> new CompletableFuture<>());
+        assertThat(memory.reserving(() -> almost, loop, false, CompletableFuture::completedFuture))
+                .isCompletedExceptionally();
+        assertThat(memory.reserving(() -> almost, submitAs("ada", tasks), false, CompletableFuture::completedFuture))
+                .isCompleted();
+    }
+
+    @Test
+    void largeOutcomesOfOnePrincipalTakeHalfOfTheirDiskSpace() {
+        StateMemoryLimit memory = new StateMemoryLimit(1 << 20, 10_000_000);
+        Envelope loop = submitAs("loop", 1);
+        Outcome large = Outcome.newBuilder()
+                .setJob(Job.newBuilder().setName("x".repeat(50_000)))
+                .build();
+        ClusterState state = server.state();
+        for (int i = 0; memory.refusal(state, loop).isEmpty(); i++) {
+            state = state.apply(new Change.OutcomePut(RequestOutcome.newBuilder()
+                    .setKey(new Caller("tenant-" + i, "loop").request("r"))
+                    .setOutcome(large)
+                    .build()));
+        }
+
+        assertThat(memory.refusal(state, loop).orElseThrow()).hasMessageContaining("on the servers' disks");
+        assertThat(state.storedOutcomeBytes()).isBetween(5_000_000L, 5_100_000L);
+        assertThat(memory.refusal(state, submitAs("loop2", 1))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 438, secrets in tenant t0: 438 of 500", "25, 8750, secrets: 8750 of 10000"})
+    void theLastSecretsAreKeptForOthers(int tenants, int secrets, String message) {
+        StateMemoryLimit memory = new StateMemoryLimit(1L << 40);
+        ClusterState state = server.state();
+        for (int i = 0; i < secrets; i++) {
+            Secret secret = Secret.newBuilder()
+                    .setId("s" + i)
+                    .setTenant("t" + i % tenants)
+                    .setUpdatedBy("loop")
+                    .build();
+            state = state.apply(new Change.ResourcePut(ConfigResource.KindCase.SECRET, secret.getId(), secret));
+        }
+
+        assertThat(memory.refusal(state, setSecret("loop", "new")).orElseThrow())
+                .hasMessageStartingWith(message);
+        assertThat(memory.refusal(state, setSecret("loop", "s0"))).isEmpty();
+        assertThat(memory.refusal(state, setSecret("ada", "new"))).isEmpty();
+    }
+
+    private static Envelope setSecret(String principal, String id) {
+        Envelope.Builder command = Envelope.newBuilder().setPrincipal(principal);
+        command.getPutResourcesBuilder()
+                .addResourcesBuilder()
+                .getSecretBuilder()
+                .setId(id)
+                .setTenant("t0");
+        return command.build();
     }
 }

@@ -28,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupCommitTest {
     private static final long PENDING_BYTES_MAX = 16 << 20;
@@ -254,5 +256,22 @@ class GroupCommitTest {
         log.proposed.get(0).answer.completeExceptionally(new IllegalStateException("superseded"));
         assertThat(refusal(answer).detail().getOutcomeUnknown()).isTrue();
         assertThatThrownBy(answer::join).hasCauseInstanceOf(Refused.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1 << 20})
+    void aPrincipalThatFillsTheQueueShedsOnlyItsOwnRequests(int bytes) {
+        Envelope.Builder command = submit().toBuilder().setFingerprint(ByteString.copyFrom(new byte[bytes]));
+        Envelope loop = command.setPrincipal("loop").build();
+        CompletableFuture<CommandOutcome> last = commit.submit(loop);
+        while (!last.isDone()) {
+            last = commit.submit(loop);
+        }
+
+        assertThat(code(last)).isEqualTo(ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
+        CompletableFuture<CommandOutcome> other =
+                commit.submit(command.setPrincipal("other").build());
+        log.succeedAll();
+        assertThat(other).isCompleted();
     }
 }

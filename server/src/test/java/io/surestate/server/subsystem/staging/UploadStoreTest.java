@@ -77,4 +77,18 @@ class UploadStoreTest {
         store.collect(Set.of(), later.plusMillis(StagingLimits.UNUSED_MILLIS + 1));
         assertThat(store.read(used.getKey())).isEmpty();
     }
+
+    @Test
+    void aPrincipalThatFillsItsTenantAndTheServerLeavesRoomForAnother() throws IOException {
+        UploadStore store = new UploadStore(root.resolve("uploads"), 8 * MI, 8 * MI);
+        for (int index = 0; index < 8; index++) {
+            store.write(part("a", '1', index));
+        }
+        UploadPart.Builder other = part("a", '2', 0).toBuilder();
+
+        assertThatThrownBy(() -> store.write(other.build())).hasMessageContaining("of tenant a");
+        assertThatThrownBy(() -> store.write(part("b", '2', 0))).hasMessageContaining("of all tenants");
+        other.getKeyBuilder().setPrincipal("bob");
+        store.write(other.build());
+    }
 }

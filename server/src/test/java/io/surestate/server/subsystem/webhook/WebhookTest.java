@@ -251,4 +251,18 @@ class WebhookTest {
         pass(2);
         assertThat(bodies).singleElement().asString().contains("lab/2-0/FAILED");
     }
+
+    @Test
+    void theBacklogOfOneOwnerNeitherDropsNorDelaysTheCallsOfAnother() {
+        IntStream.rangeClosed(0, WebhookController.NOTED_MAX)
+                .forEach(job -> store(job(job + "-1", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END)));
+        store(job("z-1", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END).toBuilder()
+                .setPrincipal("ada")
+                .build());
+        controller.begin(1);
+        pass(1);
+
+        assertThat(results).containsOnlyOnce("dropped");
+        assertThat(bodies.get(1)).contains("z-1");
+    }
 }

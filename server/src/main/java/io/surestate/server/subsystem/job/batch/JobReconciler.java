@@ -6,11 +6,14 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.JobReconciliation;
+import io.surestate.server.api.request.ObjectShares;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.JobTimers;
+import io.surestate.statemachine.state.Footprint;
+import io.surestate.statemachine.state.FootprintTable;
 import io.surestate.statemachine.state.HeapSize;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Comparator;
@@ -117,13 +120,20 @@ final class JobReconciler {
         int used = ArrayThrottle.used(array);
         long window = Math.max(1, Math.min(PENDING_TASKS_MAX / tasks, used - pending));
         long bytes = HeapSize.ofSubmitted(array);
-        long affordable = Math.max(live.isEmpty() ? 1 : 0, freeBytes / bytes);
+        long affordable = Math.max(live.isEmpty() ? 1 : 0, exceedsShare(array) ? 0 : freeBytes / bytes);
         long count = Math.min(Math.min(window - pending, JobArrays.freeSlots(array)), affordable);
         if (count <= 0) {
             return IntStream.empty();
         }
         freeBytes -= count * bytes;
         return unblocked(array).stream().limit(count);
+    }
+
+    private boolean exceedsShare(Job array) {
+        FootprintTable footprints = view.state().footprints();
+        String owner = array.getPrincipal();
+        return ObjectShares.refusal(owner, footprints.total(), footprints.of(owner), Footprint.ofSubmitted(array))
+                .isPresent();
     }
 
     /** The queued elements whose corresponding elements in other arrays have finished. */

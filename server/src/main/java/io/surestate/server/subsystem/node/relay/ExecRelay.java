@@ -17,15 +17,14 @@ import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.ForwardedResponses;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.RequestDeadline;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.session.AgentHub;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -39,7 +38,7 @@ public final class ExecRelay {
     private final AgentHub hub;
     private final String self;
     private final AtomicLong ids = new AtomicLong();
-    private final Map<String, Caller> callers = new ConcurrentHashMap<>();
+    private final RelayedStreams<Caller> callers = new RelayedStreams<>("commands", CALLERS_MAX);
 
     public ExecRelay(AgentHub hub, String self) {
         this.hub = hub;
@@ -75,6 +74,7 @@ public final class ExecRelay {
         private final ServerCallStreamObserver<ExecResponse> out;
         private final Function<ExecStart, CompletableFuture<Destination>> route;
         private final String id = self + "-" + ids.incrementAndGet();
+        private final String principal = RelayedStreams.principalOf(Callers.current());
         private volatile @Nullable FlowControlledRelay<ExecRequest> onward;
         private volatile @Nullable FlowControlledRelay<ExecResponse> back;
         private volatile String node = "";
@@ -141,11 +141,13 @@ public final class ExecRelay {
             if (over) {
                 return;
             }
-            if (callers.size() >= CALLERS_MAX) {
-                throw Refused.exhausted("commands: " + callers.size() + " (expected: fewer than " + CALLERS_MAX + ")");
-            }
             node = allocation.node();
-            callers.put(id, this);
+            callers.add(
+                    id,
+                    this,
+                    principal,
+                    node,
+                    start.getPort() == 0 ? RelayedStreams.Kind.COMMAND : RelayedStreams.Kind.FORWARD);
             ServerMessage order = ServerMessage.newBuilder()
                     .setExec(ExecOrder.newBuilder()
                             .setStreamId(id)

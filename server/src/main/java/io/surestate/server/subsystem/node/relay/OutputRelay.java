@@ -10,10 +10,9 @@ import io.surestate.api.v1.OutputRequest;
 import io.surestate.api.v1.ReadOutputResponse;
 import io.surestate.api.v1.SendOutputResponse;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.session.AgentHub;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ public final class OutputRelay {
     private final AgentHub hub;
     private final String self;
     private final AtomicLong ids = new AtomicLong();
-    private final Map<String, Reader<?>> readers = new ConcurrentHashMap<>();
+    private final RelayedStreams<Reader<?>> readers = new RelayedStreams<>("output readers", READERS_MAX);
 
     public OutputRelay(AgentHub hub, String self) {
         this.hub = hub;
@@ -36,6 +35,7 @@ public final class OutputRelay {
     public void read(String node, OutputRequest request, StreamObserver<ReadOutputResponse> caller) {
         open(
                 node,
+                RelayedStreams.Kind.OUTPUT,
                 request,
                 caller,
                 chunk -> ReadOutputResponse.newBuilder()
@@ -47,7 +47,7 @@ public final class OutputRelay {
 
     /** As {@link #read}, for an archive of the task's files. */
     public void fetch(String node, OutputRequest request, StreamObserver<FetchFilesResponse> caller) {
-        open(node, request, caller, chunk -> {
+        open(node, RelayedStreams.Kind.FETCH, request, caller, chunk -> {
             if (!chunk.getArchive()) {
                 throw Refused.of(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
@@ -58,15 +58,15 @@ public final class OutputRelay {
     }
 
     private <T> void open(
-            String node, OutputRequest request, StreamObserver<T> caller, Function<OutputChunk, T> response) {
-        if (readers.size() >= READERS_MAX) {
-            throw Refused.exhausted(
-                    "output readers: " + readers.size() + " (expected: fewer than " + READERS_MAX + ")");
-        }
+            String node,
+            RelayedStreams.Kind kind,
+            OutputRequest request,
+            StreamObserver<T> caller,
+            Function<OutputChunk, T> response) {
         String id = self + "-" + ids.incrementAndGet();
         ServerCallStreamObserver<T> out = (ServerCallStreamObserver<T>) caller;
         Reader<T> reader = new Reader<>(id, node, out, response);
-        readers.put(id, reader);
+        readers.add(id, reader, RelayedStreams.principalOf(Callers.current()), node, kind);
         out.setOnReadyHandler(reader::askForMore);
         OutputRequest requested = request.toBuilder().setStreamId(id).build();
         hub.onLoop(() -> {

@@ -1,0 +1,137 @@
+package io.surestate.server.api.request;
+
+import com.google.protobuf.MessageLite;
+import io.surestate.api.Roles;
+import io.surestate.api.Services;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SecretLimits;
+import io.surestate.api.limits.ServiceLimits;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Secret;
+import io.surestate.api.v1.Service;
+import io.surestate.log.v1.Envelope;
+import io.surestate.server.error.Refused;
+import io.surestate.server.share.SharedLimit;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.Footprint;
+import io.surestate.statemachine.state.HeapSize;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the last eighth of the limits on jobs, tasks, secrets and services for principals that have few. Apply enforces
+ * the limits themselves, so the reserve lies within them. Pure.
+ */
+public final class ObjectShares {
+    private static final SharedLimit JOBS = SharedLimit.within(JobLimits.LIVE_JOBS_MAX);
+    private static final SharedLimit TASKS = SharedLimit.within(JobLimits.LIVE_TASKS_MAX);
+
+    private ObjectShares() {}
+
+    /**
+     * Returns why a principal may not have more jobs or tasks. Without authentication there is nobody to reserve them for.
+     *
+     * @param all what the jobs of all principals take
+     * @param own what those of this one take
+     */
+    public static Optional<Refused> refusal(String principal, Footprint all, Footprint own, Footprint more) {
+        if (principal.equals(Roles.ANONYMOUS) || more.jobs() == 0) {
+            return Optional.empty();
+        }
+        return refusal("live jobs", principal, JOBS, all.jobs(), own::jobs, more.jobs())
+                .or(() -> refusal("live tasks", principal, TASKS, all.tasks(), own::tasks, more.tasks()));
+    }
+
+    /** Returns why the principal of a command may not create its secrets and services. */
+    static Optional<Refused> refusal(ClusterState state, Envelope command) {
+        if (!command.hasPutResources()) {
+            return Optional.empty();
+        }
+        List<ConfigResource> put = command.getPutResources().getResourcesList();
+        Stream<Secret> secrets = put.stream()
+                .filter(ConfigResource::hasSecret)
+                .map(ConfigResource::getSecret)
+                .filter(secret -> !ResourceKinds.SECRET.in(state).containsKey(secret.getId()));
+        Stream<Service> services = put.stream()
+                .filter(ConfigResource::hasService)
+                .map(ConfigResource::getService)
+                .filter(service -> !ResourceKinds.SERVICE.in(state).containsKey(Services.key(service)));
+        Kind<Secret> secretKind = new Kind<>(
+                "secrets",
+                SecretLimits.SECRETS_MAX,
+                SecretLimits.SECRETS_PER_TENANT_MAX,
+                Secret::getTenant,
+                Secret::getUpdatedBy);
+        Kind<Service> serviceKind = new Kind<>(
+                "services",
+                ServiceLimits.SERVICES_MAX,
+                ServiceLimits.SERVICES_PER_TENANT_MAX,
+                Service::getTenant,
+                Service::getPrincipal);
+        return secretKind
+                .refusal(command.getPrincipal(), ResourceKinds.SECRET.in(state).values(), secrets.toList())
+                .or(() -> serviceKind.refusal(
+                        command.getPrincipal(), ResourceKinds.SERVICE.in(state).values(), services.toList()));
+    }
+
+    /** Returns the estimated heap of a principal's secrets and services. */
+    static long resourceBytes(ClusterState state, String principal) {
+        return Stream.<MessageLite>concat(
+                        ResourceKinds.SECRET.in(state).values().stream()
+                                .filter(secret -> secret.getUpdatedBy().equals(principal)),
+                        ResourceKinds.SERVICE.in(state).values().stream()
+                                .filter(service -> service.getPrincipal().equals(principal)))
+                .mapToLong(HeapSize::ofEntity)
+                .sum();
+    }
+
+    /** A resource kind that users create, with a limit for the cluster and one for each tenant. */
+    private record Kind<T>(
+            String plural, int max, int perTenantMax, Function<T, String> tenant, Function<T, String> owner) {
+        Optional<Refused> refusal(String principal, Collection<T> stored, List<T> added) {
+            Stream<Refused> ofTenants = added.stream()
+                    .map(tenant)
+                    .distinct()
+                    .flatMap(name -> refusal(
+                            plural + " in tenant " + name,
+                            perTenantMax,
+                            principal,
+                            ofTenant(stored, name),
+                            ofTenant(added, name).size())
+                            .stream());
+            return ofTenants.findFirst().or(() -> refusal(plural, max, principal, stored, added.size()));
+        }
+
+        private Optional<Refused> refusal(String what, int limit, String principal, Collection<T> stored, int more) {
+            LongSupplier own =
+                    () -> stored.stream().map(owner).filter(principal::equals).count();
+            return ObjectShares.refusal(what, principal, SharedLimit.within(limit), stored.size(), own, more);
+        }
+
+        private List<T> ofTenant(Collection<T> objects, String name) {
+            return objects.stream()
+                    .filter(object -> tenant.apply(object).equals(name))
+                    .toList();
+        }
+    }
+
+    /** The refusal is not retryable, since the objects may stay for days. */
+    private static Optional<Refused> refusal(
+            String what, String principal, SharedLimit limit, long used, LongSupplier own, long more) {
+        if (more == 0 || limit.admits(used, own, more)) {
+            return Optional.empty();
+        }
+        String message = what + ": " + used + " of " + limit.max() + ", and " + principal + " would have "
+                + (own.getAsLong() + more) + " (expected: at most " + Math.max(0, limit.max() - used)
+                + ", since the rest is kept for principals that have few)";
+        return Optional.of(new Refused(Refused.detail(ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED, message)
+                .setRetryable(false)
+                .build()));
+    }
+}
