@@ -65,7 +65,12 @@ final class ReplicationAssembly implements AutoCloseable {
     private final AtomicBoolean pollPending = new AtomicBoolean();
 
     ReplicationAssembly(
-            ServerConfig config, DataDir dataDir, Optional<ServerTls> tls, ServerThreads threads, Meters meters) {
+            ServerConfig config,
+            DataDir dataDir,
+            Optional<ServerTls> tls,
+            ServerThreads threads,
+            Meters meters,
+            StartLog phases) {
         this.config = config;
         this.dataDir = dataDir;
         this.threads = threads;
@@ -80,7 +85,7 @@ final class ReplicationAssembly implements AutoCloseable {
                         System::nanoTime,
                         threads::onLeaderLoop,
                         threads.timers("surestate-history", 1),
-                        stateDirectory::open,
+                        snapshot -> phases.loading(() -> stateDirectory.open(snapshot)),
                         memory,
                         meters,
                         log -> leaderCalls().notLeader(),
@@ -108,6 +113,9 @@ final class ReplicationAssembly implements AutoCloseable {
                 config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());
         applyThread = new ApplyThread(core.applyLoop(), this::recordCommitIndex);
         core.applyLoop().afterApply(this::pollControllersSoon);
+        core.applyLoop()
+                .afterApply(entries -> phases.applied(entries, views.newest().term()));
+        core.applyLoop().onLeadership(phases::leadershipChanged);
     }
 
     ServerCore core() {

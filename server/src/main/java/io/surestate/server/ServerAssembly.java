@@ -67,7 +67,11 @@ import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,11 +83,16 @@ public final class ServerAssembly implements AutoCloseable {
 
     private final ServerConfig config;
     private final DataDir dataDir;
-    private final Meters meters = new Meters();
+    private final StartLog phases = StartLog.ofThisProcess();
+    private final Meters meters;
     private final ServerThreads threads;
     private final ReplicationAssembly replication;
     private final List<Subsystem> subsystems;
-    private final TransportAssembly transport;
+    /** It is built while the state loads, since each takes one core for a while. */
+    private final CompletableFuture<TransportAssembly> transport = new CompletableFuture<>();
+
+    private final Supplier<TransportAssembly> buildTransport;
+    private final AtomicBoolean building = new AtomicBoolean();
 
     /**
      * Locks the data directory and puts everything together.
@@ -92,13 +101,15 @@ public final class ServerAssembly implements AutoCloseable {
      * @param onFault called when this server has a fatal error; the process must end
      */
     public ServerAssembly(ServerConfig config, FirstStart first, Consumer<Throwable> onFault) {
+        phases.end("jvm");
         this.config = config;
+        meters = new Meters();
         Optional<ServerTls> tls =
                 Optional.ofNullable(config.tls()).map(files -> ServerTls.load(files, config.serverId()));
         DivergenceMarker.requireAbsent(config.dataDir());
         dataDir = DataDir.open(config, first);
         threads = new ServerThreads(onFault, Callers::charged);
-        replication = new ReplicationAssembly(config, dataDir, tls, threads, meters);
+        replication = new ReplicationAssembly(config, dataDir, tls, threads, meters, phases);
         ServerCore core = replication.core();
         long stateBytesMax = MemoryLimits.ofThisProcess().liveState();
         StateMemoryLimit memory = new StateMemoryLimit(stateBytesMax);
@@ -170,7 +181,31 @@ public final class ServerAssembly implements AutoCloseable {
                 .busyNanos()
                 .forEach((name, nanos) -> meters.collect(
                         samples -> samples.add(Metric.CONTROLLER_TIME, nanos.getAsLong() / NANOS_PER_SECOND, name)));
-        transport = new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
+        buildTransport = () -> new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
+        if (first != FirstStart.REFUSED) {
+            // A port that is taken must stop a first start before it uses the data directory.
+            var unused = transport();
+        }
+        phases.end("assemble");
+    }
+
+    private void beginTransport() {
+        if (!building.getAndSet(true)) {
+            transport.completeAsync(
+                    buildTransport,
+                    work -> ServerThreads.named("surestate-start")
+                            .newThread(work)
+                            .start());
+        }
+    }
+
+    private TransportAssembly transport() {
+        beginTransport();
+        try {
+            return transport.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
     }
 
     private Optional<SubmitHook> submitHook(ServerContext server) {
@@ -236,10 +271,13 @@ public final class ServerAssembly implements AutoCloseable {
                     config.self().client(),
                     config.self().peer());
         }
-        transport.watchCertificates();
+        beginTransport();
         replication.start();
+        phases.end("log");
+        transport().watchCertificates();
         subsystems.forEach(Subsystem::start);
-        transport.listen();
+        transport().listen();
+        phases.listening();
         replication.startMonitors();
         threads.repeat(
                 () -> {
@@ -259,7 +297,7 @@ public final class ServerAssembly implements AutoCloseable {
 
     /** Every RPC that is served, by name. */
     public List<MethodDescriptor<?, ?>> methods() {
-        return transport.methods();
+        return transport().methods();
     }
 
     /** Every route of the HTTP API. */
@@ -270,7 +308,13 @@ public final class ServerAssembly implements AutoCloseable {
     @Override
     public void close() {
         threads.beginShutdown();
-        transport.close();
+        if (building.get()) {
+            // A transport that could not be built has nothing to close, and start has thrown the reason.
+            transport
+                    .thenAccept(TransportAssembly::close)
+                    .exceptionally(failure -> null)
+                    .join();
+        }
         threads.stopBackground();
         replication.close();
         threads.close();

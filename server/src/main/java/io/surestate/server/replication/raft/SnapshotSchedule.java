@@ -11,6 +11,11 @@ final class SnapshotSchedule {
     /** As {@link ReplayTime} estimates it. */
     static final Duration REPLAY_MAX = Duration.ofSeconds(4);
 
+    /** Under a load that leaves time for it, a restart replays only about this much, or what came in {@link #QUIET_INTERVAL}. */
+    static final Duration QUIET_REPLAY_MAX = Duration.ofMillis(250);
+
+    static final Duration QUIET_INTERVAL = Duration.ofSeconds(15);
+
     static final long BYTES_MAX = 32 << 20;
     static final Duration AGE_MAX = Duration.ofMinutes(10);
     /** After a start, the replay time does not count for this long, because a snapshot would delay readiness. */
@@ -18,12 +23,16 @@ final class SnapshotSchedule {
 
     private static final int PAUSE_FACTOR = 3;
 
+    /** Snapshots that only shorten a short replay take at most a twentieth of the time. */
+    private static final int QUIET_PAUSE_FACTOR = 20;
+
     private final long entriesMax;
     private final long graceEndNanos;
     private Counted since = Counted.NOTHING;
     private Counted atBegin = Counted.NOTHING;
     private long begunNanos;
     private long notBeforeNanos;
+    private long quietNotBeforeNanos;
 
     private record Counted(long entries, long replayNanos, long bytes) {
         static final Counted NOTHING = new Counted(0, 0, 0);
@@ -38,6 +47,7 @@ final class SnapshotSchedule {
         this.graceEndNanos = nowNanos + START_GRACE.toNanos();
         this.begunNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
+        this.quietNotBeforeNanos = nowNanos + QUIET_INTERVAL.toNanos();
     }
 
     /** An entry of so many bytes was applied that no snapshot holds. */
@@ -50,7 +60,8 @@ final class SnapshotSchedule {
         boolean slow = since.replayNanos >= REPLAY_MAX.toNanos() && nowNanos - graceEndNanos >= 0;
         boolean much = since.entries >= entriesMax || since.bytes >= BYTES_MAX;
         boolean old = since.entries > 0 && nowNanos - begunNanos >= AGE_MAX.toNanos();
-        return (slow || much || old) && nowNanos - notBeforeNanos >= 0;
+        boolean worthwhile = since.replayNanos >= QUIET_REPLAY_MAX.toNanos() && nowNanos - quietNotBeforeNanos >= 0;
+        return (slow || much || old || worthwhile) && nowNanos - notBeforeNanos >= 0;
     }
 
     /** A snapshot is being written; it holds all that was counted. */
@@ -64,5 +75,7 @@ final class SnapshotSchedule {
         since = since.minus(atBegin);
         atBegin = Counted.NOTHING;
         notBeforeNanos = nowNanos + PAUSE_FACTOR * (nowNanos - begunNanos);
+        quietNotBeforeNanos =
+                begunNanos + Math.max(QUIET_INTERVAL.toNanos(), QUIET_PAUSE_FACTOR * (nowNanos - begunNanos));
     }
 }

@@ -105,4 +105,21 @@ class SnapshotScheduleTest {
         assertThat(fresh.isDue(end - 1)).isFalse();
         assertThat(fresh.isDue(end)).isTrue();
     }
+
+    @Test
+    void aShortReplayIsWorthASnapshotAfterAnIntervalThatGrowsWithItsCost() {
+        long later = START + SnapshotSchedule.QUIET_INTERVAL.toNanos();
+        count(1, 1);
+        assertThat(schedule.isDue(later)).isFalse();
+        count(5, 1_000);
+        assertThat(schedule.isDue(later - 1)).isFalse();
+        assertThat(schedule.isDue(later)).isTrue();
+
+        long took = Duration.ofSeconds(2).toNanos();
+        schedule.begin(later);
+        schedule.end(later + took);
+        count(5, 1_000);
+        assertThat(schedule.isDue(later + 20 * took - 1)).isFalse();
+        assertThat(schedule.isDue(later + 20 * took)).isTrue();
+    }
 }
