@@ -32,6 +32,7 @@ import io.surestate.bench.scale.AgentFleet;
 import io.surestate.bench.scale.ConsoleFrames;
 import io.surestate.bench.scale.IdleCost;
 import io.surestate.bench.scale.ScaleLoad;
+import io.surestate.bench.scale.ServerStartTime;
 import io.surestate.bench.service.ServiceReplay;
 import io.surestate.bench.state.PersistentMapBench;
 import io.surestate.bench.state.PlanApplyBench;
@@ -83,6 +84,7 @@ import picocli.CommandLine.Spec;
             RegionWait.class,
             RestartTime.class,
             ScaleLoad.class,
+            ServerStartTime.class,
             ServiceReplay.class,
             SizeCost.class,
             TlsCost.class,

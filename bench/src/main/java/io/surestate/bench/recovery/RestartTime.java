@@ -56,6 +56,7 @@ public final class RestartTime implements Callable<Integer> {
                 IntStream.range(0, SERVERS).forEach(cluster::killServer);
                 ended.await();
                 report("killed under load", ServerRestart.seconds(cluster, api.client()), api);
+                System.out.println("  " + ServerRestart.phases(cluster));
             }
         });
         return CommandLine.ExitCode.OK;
