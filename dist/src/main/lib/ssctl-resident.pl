@@ -6,9 +6,10 @@ my ($LOCK_EX, $BACKLOG) = (2, 4096);
 my $PROCESSES_MAX = 4;
 # A process may exit just as a command arrives.
 my $ATTEMPTS = 3;
-my $OPTIONS = '-Xms16m -Xmx256m -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0';
 
 my $job = $ENV{SURESTATE_JOB_UID} // $ENV{SLURM_JOB_ID};
+# A page of a long list should fit the young generation many times. Inside a job, the heap counts against the job's memory.
+my $OPTIONS = (defined $job ? '-Xms16m' : '-Xms40m -XX:NewSize=24m') . ' -Xmx256m -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0';
 
 # Returns what a process inherits and cannot shed. Callers that differ in it share no process. They may differ in their mount
 # namespaces, because a command reads its files through its client, and in their login sessions.

@@ -3,6 +3,7 @@ package io.surestate.command.cluster;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeFilter;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.connect.Session;
@@ -34,12 +35,25 @@ public final class NodeLists {
         return listed(session).nodes();
     }
 
+    /** Returns at least one node for each combination of totals, pool and classes. */
+    public static List<Entry> shapes(Session session) {
+        return listed(session, NodeFilter.newBuilder().setOnePerShape(true).build())
+                .nodes();
+    }
+
     public static Listed listed(Session session) {
+        return listed(session, NodeFilter.getDefaultInstance());
+    }
+
+    private static Listed listed(Session session, NodeFilter filter) {
         List<Entry> nodes = new ArrayList<>();
         long revision = 0;
         for (ListNodesResponse reply : session.pages(
                 NodesGrpc.getListNodesMethod(),
-                page -> ListNodesRequest.newBuilder().setPage(page).build(),
+                page -> ListNodesRequest.newBuilder()
+                        .setFilter(filter)
+                        .setPage(page)
+                        .build(),
                 ListNodesResponse::getPage)) {
             for (int i = 0; i < reply.getNodesCount(); i++) {
                 nodes.add(new Entry(reply.getNodes(i), reply.getUsages(i)));

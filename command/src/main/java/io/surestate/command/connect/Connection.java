@@ -1,5 +1,6 @@
 package io.surestate.command.connect;
 
+import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.command.CliContext;
@@ -243,16 +244,18 @@ public final class Connection {
         return session(servers, limit, credentials, () -> {});
     }
 
-    private Session session(List<Endpoint> servers, Duration limit, Credentials credentials, Runnable onFirstCall) {
+    private Session session(
+            List<Endpoint> servers, Duration limit, Credentials credentials, Runnable beforeConnecting) {
         Runnable onSlowCall = () -> context.err()
                 .println("ssctl: waiting up to " + Quantity.formatDuration(limit.toMillis()) + " for an answer from "
                         + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
+        ClusterClient client = context.caller().client(servers, context.random(), credentials);
         return new Session(
-                context.caller().client(servers, context.random(), credentials),
+                client,
                 limit,
                 tenant,
                 context.random(),
-                new Session.Hooks(context.caller(), onFirstCall, onSlowCall));
+                new Session.Hooks(context.caller(), client.isConnected() ? () -> {} : beforeConnecting, onSlowCall));
     }
 
     /** Returns the options with which another {@code ssctl} process reaches the same servers as the same principal. */

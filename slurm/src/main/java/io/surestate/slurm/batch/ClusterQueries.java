@@ -60,6 +60,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private final Map<String, NodeSpec> hardware = new HashMap<>();
     private List<NodeLists.Entry> nodeList = List.of();
+    private List<NodeLists.Entry> shapes = List.of();
     private Identity identity = Identity.getDefaultInstance();
 
     private @Nullable Map<String, JobClass> classes;
@@ -165,6 +166,14 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                             hardware.put(entry.node().getName(), entry.node().getSpec()));
         }
         return Collections.unmodifiableMap(hardware);
+    }
+
+    @Override
+    public List<NodeLists.Entry> shapes() {
+        if (shapes.isEmpty()) {
+            shapes = nodeList.isEmpty() ? NodeLists.shapes(session) : nodeList;
+        }
+        return shapes;
     }
 
     private List<NodeLists.Entry> nodeList() {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,7 +31,7 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
 
     /** Takes the fewest nodes that the options allow and on which the job fits; without --nodes, at least the partition's minimum.
      * In strict Slurm mode, it takes as many of a range as are free now. */
-    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster, int partitionMin, SlurmMode mode) {
+    static NodeShare of(SlurmOptions options, Supplier<List<NodeUsage>> nodes, int partitionMin, SlurmMode mode) {
         if (Distribution.of(options).isArbitrary()) {
             return ofHostList(options, mode);
         }
@@ -54,6 +55,11 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         int fewest = Math.max(floor, Math.min(min, most));
         boolean overcommits = options.has("overcommit");
         IntFunction<NodeShare> sized = count -> on(count, options, overcommits && mode.overcommitsAlways());
+        if (fewest == most && sized.apply(fewest).equals(on(fewest, options, overcommits))) {
+            // The nodes cannot change the result, so they are not fetched.
+            return sized.apply(fewest);
+        }
+        List<NodeUsage> cluster = nodes.get();
         int possible = Math.min(most, cluster.size());
         boolean widest = mode.takesMostNodesOfRange() && options.has("nodes") && !options.has("use-min-nodes");
         Stream<NodeShare> free = IntStream.iterate(widest ? possible : 0, count -> count > fewest, count -> count - 1)

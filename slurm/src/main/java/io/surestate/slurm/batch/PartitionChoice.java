@@ -22,7 +22,8 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
     static PartitionChoice of(SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         boolean mayMatter = options.has("partition")
                 || options.has("qos")
-                || cluster.hardware().values().stream().anyMatch(node -> node.getJobClassesCount() > 0);
+                || cluster.shapes().stream()
+                        .anyMatch(shape -> shape.node().getSpec().getJobClassesCount() > 0);
         Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
         List<String> named = options.list("partition");
         if (!named.isEmpty() && cluster.mode().refusesUnknownPartition()) {

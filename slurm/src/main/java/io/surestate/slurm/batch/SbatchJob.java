@@ -15,10 +15,12 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.FileStatus;
+import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
@@ -30,7 +32,6 @@ import io.surestate.command.script.Script;
 import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,17 @@ public final class SbatchJob {
 
         default SlurmMode mode() {
             return SlurmMode.DEFAULT;
+        }
+
+        /** Returns at least one node for each combination of totals, pool and classes, which costs less than all nodes. */
+        default List<NodeLists.Entry> shapes() {
+            return nodes().entrySet().stream()
+                    .map(node -> new NodeLists.Entry(
+                            Node.newBuilder()
+                                    .setSpec(hardware().getOrDefault(node.getKey(), NodeSpec.getDefaultInstance()))
+                                    .build(),
+                            node.getValue()))
+                    .toList();
         }
 
         /** Returns the names of the node pools. */
@@ -170,15 +182,13 @@ public final class SbatchJob {
     /** Returns the job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
-        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes(), cluster.mode())
-                .tasks();
+        int tasks = share().tasks();
         new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
         return spec.build();
     }
 
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
-        Map<String, NodeUsage> nodes = nodes();
-        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.mode());
+        NodeShare share = share();
         JobSpec.Builder spec = scheduling()
                 .setJobClass(choice().jobClass())
                 .setQos(choice().qos())
@@ -187,7 +197,7 @@ public final class SbatchJob {
         annotations(share)
                 .forEach(
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
-        TaskGroup.Builder group = resources(share, nodes);
+        TaskGroup.Builder group = resources(share);
         if (options.get("exclusive")
                 .filter(with -> !with.matches("(?i)user|mcs|topo"))
                 .isPresent()) {
@@ -197,7 +207,7 @@ public final class SbatchJob {
             submitter.warn("--exclusive=topo gives the job whole nodes, but other jobs may use the rest of its block");
         }
         if (group.getCount() > 1) {
-            new Segments(options, hardwareFor(share, nodes), cluster.featureLevel(), submitter)
+            new Segments(options, hardwareFor(share, nodes()), cluster.featureLevel(), submitter)
                     .applyTo(group, cluster.mode());
         }
         files(group);
@@ -230,17 +240,23 @@ public final class SbatchJob {
         return choice;
     }
 
+    private NodeShare share() {
+        return NodeShare.of(options, () -> List.copyOf(nodes().values()), choice().minNodes(), cluster.mode());
+    }
+
     /** Returns the nodes that the job may get. */
     private Map<String, NodeUsage> nodes() {
         Map<String, NodeUsage> nodes = new TreeMap<>(cluster.nodes());
-        if (choice().limitsNodes()) {
-            cluster.hardware().forEach((name, node) -> {
-                if (!choice().has(node) || !NodePools.hasHardware(node)) {
-                    nodes.remove(name);
-                }
-            });
-        }
+        cluster.hardware().forEach((name, node) -> {
+            if (!mayGet(node)) {
+                nodes.remove(name);
+            }
+        });
         return nodes;
+    }
+
+    private boolean mayGet(NodeSpec node) {
+        return !choice().limitsNodes() || (choice().has(node) && NodePools.hasHardware(node));
     }
 
     /** Returns the specifications of those of these nodes that are large enough. */
@@ -312,7 +328,7 @@ public final class SbatchJob {
         return notes;
     }
 
-    private TaskGroup.Builder resources(NodeShare share, Map<String, NodeUsage> nodes) {
+    private TaskGroup.Builder resources(NodeShare share) {
         boolean allMemory = Stream.of("mem", "mem-per-cpu")
                 .anyMatch(name -> options.get(name, Values::bytes).equals(Optional.of(0L)));
         TaskGroup.Builder group = TaskGroup.newBuilder()
@@ -320,15 +336,15 @@ public final class SbatchJob {
                 .setCount(share.nodes())
                 .addAllImagePullSecrets(options.list("image-pull-secret"))
                 .setExclusive(allMemory || options.has("exclusive"))
-                .addAllNodeSelector(NodeSelectors.of(options, cluster.nodes().keySet()));
+                .addAllNodeSelector(NodeSelectors.of(
+                        options, options.has("exclude") ? cluster.nodes().keySet() : Set.of()));
         if (share.nodes() > 1) {
             group.setLeader(true).getTopologyBuilder().setSpread("node");
         }
         group.getResourcesBuilder()
                 .setCpuMillicores(share.millicores())
-                .setMemoryBytes(Math.max(
-                        MEMORY_MIN,
-                        share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share, nodes.values())));
+                .setMemoryBytes(
+                        Math.max(MEMORY_MIN, share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share)));
         if (options.has("no-requeue")) {
             keepRequest(group);
         }
@@ -353,11 +369,13 @@ public final class SbatchJob {
      * Returns the partition's default memory, or else no more per CPU than the nodes have, so that the default never keeps a job from
      * a node.
      */
-    private long defaultMemory(NodeShare share, Collection<NodeUsage> nodes) {
+    private long defaultMemory(NodeShare share) {
         if (choice().memoryPerCpu() > 0) {
             return LongMath.saturatedMultiply(share.cpus(), choice().memoryPerCpu());
         }
-        long bytes = nodes.stream()
+        long bytes = cluster.shapes().stream()
+                .filter(shape -> mayGet(shape.node().getSpec()))
+                .map(NodeLists.Entry::usage)
                 .filter(share::fits)
                 .mapToLong(node -> node.getMemoryBytesTotal()
                         / Values.MEBIBYTE

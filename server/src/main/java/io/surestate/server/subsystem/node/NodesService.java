@@ -21,6 +21,7 @@ import io.surestate.api.v1.ListTelemetryRequest;
 import io.surestate.api.v1.ListTelemetryResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeFilter;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.NodesGrpc;
@@ -57,8 +58,10 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -271,14 +274,31 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                                 .build())));
     }
 
+    /** Nodes that agree in this are alike to a client that sizes a job. */
+    private record Shape(long coreMilli, long memoryBytes, long deviceMilli, String pool, List<String> classes) {
+        static Shape of(NodeEntry entry) {
+            var usage = entry.usage();
+            NodeSpec spec = entry.node().getSpec();
+            return new Shape(
+                    usage.capacityCoreMilli(),
+                    usage.capacityMemoryBytes(),
+                    usage.capacityDeviceMilli(),
+                    spec.getPool(),
+                    spec.getJobClassesList());
+        }
+    }
+
     private ListNodesResponse list(NodeFilter filter, Pages.Start start) {
         ListNodesResponse.Builder reply =
                 ListNodesResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);
         Predicate<Node> inBudget = membersOf(start.view().state(), filter.getBudget());
+        Set<Shape> shapes = new HashSet<>();
         String last = "";
         for (NodeEntry entry : start.view().state().nodesAfter(start.afterKey())) {
-            if (!passes(filter, entry) || !inBudget.test(entry.node())) {
+            if (!passes(filter, entry)
+                    || !inBudget.test(entry.node())
+                    || (filter.getOnePerShape() && !shapes.add(Shape.of(entry)))) {
                 continue;
             }
             if (fill.full()) {
