@@ -30,6 +30,16 @@ require() {
   done
 }
 
+# await COMMAND...: repeats it until it succeeds, for at most five minutes.
+await() {
+  for _ in {1..300}; do
+    ! "$@" >/dev/null 2>&1 || return 0
+    sleep 1
+  done
+  "$@" || tail ./*.log >&2
+  exit 1
+}
+
 # start_cluster NODES: one server, and agents that each report 192 cores and 8 GPUs. Limits are not enforced.
 start_cluster() {
   local node gpu

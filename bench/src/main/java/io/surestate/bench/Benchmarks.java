@@ -6,6 +6,7 @@ import io.surestate.bench.commit.DeviceRaceLoad;
 import io.surestate.bench.commit.TlsCost;
 import io.surestate.bench.compare.Compare;
 import io.surestate.bench.harness.BenchmarkFailed;
+import io.surestate.bench.job.HistoryQueries;
 import io.surestate.bench.job.ImageStart;
 import io.surestate.bench.job.JobListTime;
 import io.surestate.bench.job.JobLoad;
@@ -70,6 +71,7 @@ import picocli.CommandLine.Spec;
             FailoverTime.class,
             Faults.class,
             ForecastCost.class,
+            HistoryQueries.class,
             IdleCost.class,
             ImageStart.class,
             JobListTime.class,

@@ -73,6 +73,9 @@ public interface Caller {
     /** This is called before each request to a server. After the first one that changes something, the command cannot start over. */
     default void beforeCall(boolean changes) {}
 
+    /** A command that lists calls this at its start, and before each further page. It may have to wait for those of other accounts. */
+    default void awaitTurn() {}
+
     /** A command calls this when it no longer holds the replies that it has got, so that they do not count against its memory. */
     default void forgetReplies() {}
 

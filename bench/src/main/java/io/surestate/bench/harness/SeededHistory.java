@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -31,22 +32,31 @@ public final class SeededHistory {
 
     /** Stops the servers, and leaves them stopped. */
     public static void add(ProcessCluster cluster, Api api, int jobs) throws IOException {
+        add(cluster, api, Math.floorDiv(jobs - 1, JOBS_PER_ENTRY) + 1, number -> entry(number * JOBS_PER_ENTRY));
+    }
+
+    /** Does the same with log entries of the caller's, which it gets by their number. */
+    public static void add(ProcessCluster cluster, Api api, int entries, IntFunction<LogEntry.Builder> entry)
+            throws IOException {
         api.submit(Api.shellJob("first", 1, "true"));
         Digests.awaitEqual(cluster.layout());
         IntStream.range(0, cluster.layout().size()).forEach(cluster::stopServer);
-        add(cluster.layout(), jobs);
+        add(cluster.layout(), entries, entry);
     }
 
-    private static void add(ClusterLayout layout, int jobs) throws IOException {
+    private static void add(ClusterLayout layout, int entries, IntFunction<LogEntry.Builder> entry) throws IOException {
         Optional<Path> stoppedAt;
         try (Stream<Path> snapshots = Files.list(raft(layout, 0).resolve("snapshots"))) {
             stoppedAt = snapshots.findAny();
         }
         Path scratch = layout.directory().resolve("seed");
         try (StateEngine engine = new StateDirectory(scratch).open(stoppedAt)) {
-            for (int first = 0; first < jobs; first += JOBS_PER_ENTRY) {
+            for (int number = 0; number < entries; number++) {
                 StateView view = engine.view();
-                engine.apply(List.of(CommittedEntry.of(view.term(), view.revision() + 1, entry(view, first))));
+                LogEntry next = entry.apply(number)
+                        .setTimeMillis(view.state().meta().getTimeMillis() + 1)
+                        .build();
+                engine.apply(List.of(CommittedEntry.of(view.term(), view.revision() + 1, next)));
             }
             for (int server = 0; server < layout.size(); server++) {
                 Path snapshot = scratch.resolve("snapshot");
@@ -58,9 +68,8 @@ public final class SeededHistory {
         Directories.delete(scratch);
     }
 
-    private static LogEntry entry(StateView view, int first) {
-        LogEntry.Builder entry =
-                LogEntry.newBuilder().setTimeMillis(view.state().meta().getTimeMillis() + 1);
+    private static LogEntry.Builder entry(int first) {
+        LogEntry.Builder entry = LogEntry.newBuilder();
         for (int number = first; number < first + JOBS_PER_ENTRY; number++) {
             Job job = JobAdmission.admit(Api.shellJob("finished-" + number, 1, "true"), "default", "anonymous");
             entry.addCommandsBuilder().getSubmitJobBuilder().setJob(job);
@@ -69,7 +78,7 @@ public final class SeededHistory {
                     .setTenant(job.getTenant())
                     .setJob(job.getName());
         }
-        return entry.build();
+        return entry;
     }
 
     private static Path raft(ClusterLayout layout, int server) {

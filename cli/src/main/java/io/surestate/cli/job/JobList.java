@@ -108,6 +108,7 @@ public final class JobList extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        context.caller().awaitTurn();
         JobFilter.Builder filter =
                 JobFilter.newBuilder().setNamePrefix(prefix).addAllLabelSelector(selector.conditions());
         phases.forEach(phase -> filter.addPhases(phase(phase)));

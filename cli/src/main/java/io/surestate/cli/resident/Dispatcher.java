@@ -21,6 +21,8 @@ final class Dispatcher {
     private final Admission<Call> admission = new Admission<>();
     private final MemoryBudget memory = new MemoryBudget();
     private final ConnectionPool connections = new ConnectionPool(System::nanoTime);
+    private final ListingTurns turns =
+            new ListingTurns(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), System::nanoTime);
     private final Set<Call> running = new HashSet<>();
     private long activeNanos = System.nanoTime();
     private boolean hasServed;
@@ -104,6 +106,7 @@ final class Dispatcher {
         private final Object account;
         private final ClientConnection client;
         private final MemoryBudget.Share share;
+        private final ListingTurns.Listing listing = turns.open();
         private boolean attached;
         private int clientTicks;
 
@@ -115,7 +118,8 @@ final class Dispatcher {
 
         void serve() {
             boolean served = false;
-            try (share) {
+            try (share;
+                    listing) {
                 served = client.serve(host, this);
             } finally {
                 finish(this, served);
@@ -130,6 +134,11 @@ final class Dispatcher {
         @Override
         public void release(long bytes) {
             share.release(bytes);
+        }
+
+        @Override
+        public void awaitTurn() throws InterruptedException {
+            listing.await();
         }
 
         @Override

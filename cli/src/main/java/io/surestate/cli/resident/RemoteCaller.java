@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -181,6 +182,18 @@ final class RemoteCaller implements Caller {
                 replyBytes.addAndGet(state.isAttachable() ? 0 : bytes);
             }
         });
+    }
+
+    @Override
+    public void awaitTurn() {
+        try {
+            if (host.shared()) {
+                slot.awaitTurn();
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the command has ended");
+        }
     }
 
     @Override

@@ -15,6 +15,9 @@ interface Slot {
     /** Stops counting bytes that the command has taken in and no longer holds. */
     void release(long bytes);
 
+    /** Waits until the command may list a page. */
+    void awaitTurn() throws InterruptedException;
+
     /** Makes the command one of those that stay attached to a job, which hold up no other; false if there are too many. */
     boolean attach();
 

@@ -142,6 +142,9 @@ public final class Session implements AutoCloseable {
                 if (!more) {
                     throw new NoSuchElementException();
                 }
+                if (!token.isEmpty()) {
+                    hooks.caller().awaitTurn();
+                }
                 PageRequest page = PageRequest.newBuilder()
                         .setSize(PAGE_SIZE)
                         .setToken(token)

@@ -72,6 +72,7 @@ final class Sacct extends SlurmCommand {
         AccountingTable<StepAccounting.Line> table =
                 new AccountingTable<>(withSteps, AccountingFields.expand(format(options), columns), options);
         List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
+        context.caller().awaitTurn();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             if (options.has("long") && !options.has("format") && cluster.mode().hasLongFormatsOfSlurm()) {

@@ -173,6 +173,7 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void showJobs(Session session, String ids, SlurmOptions options) {
+        context.caller().awaitTurn();
         ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
         JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs = ids.isEmpty() ? selection.live() : selection.require(JobSelection.ids(List.of(ids)), true);

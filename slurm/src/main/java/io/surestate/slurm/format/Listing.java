@@ -27,6 +27,7 @@ public record Listing(CliContext context, Connection connection, SlurmOptions op
             printOptions();
         }
         interval.ifPresent(given -> context.caller().attach());
+        context.caller().awaitTurn();
         try (Session session = connection.open()) {
             do {
                 if (hasTime(session)) {
