@@ -26,15 +26,12 @@ import org.slf4j.LoggerFactory;
 public final class Replies {
     private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
-    private static final Refused UNCONFIRMED = Refused.of(
-            ErrorCode.ERROR_CODE_UNAVAILABLE,
-            "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
-
     private Replies() {}
 
     /** Answers a read: when time runs out nothing was changed. */
     public static <R> void read(StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
-        send(caller, () -> inTime(work.get()), UNCONFIRMED, failure -> toGrpc(failure, UNCONFIRMED));
+        Refused late = unconfirmed();
+        send(caller, () -> inTime(work.get()), late, failure -> toGrpc(failure, late));
     }
 
     /**
@@ -45,11 +42,18 @@ public final class Replies {
     public static <V, R> void longRead(
             StreamObserver<R> caller, Supplier<CompletableFuture<V>> view, Function<V, CompletableFuture<R>> work) {
         Context call = Context.current();
+        Refused late = unconfirmed();
         send(
                 caller,
                 () -> inTime(view.get()).thenComposeAsync(work, call.fixedContextExecutor(Runnable::run)),
-                UNCONFIRMED,
-                failure -> toGrpc(failure, UNCONFIRMED));
+                late,
+                failure -> toGrpc(failure, late));
+    }
+
+    private static Refused unconfirmed() {
+        return Refused.of(
+                ErrorCode.ERROR_CODE_UNAVAILABLE,
+                "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
     }
 
     /** It returns a copy, so that running out of time does not complete what others may share. */

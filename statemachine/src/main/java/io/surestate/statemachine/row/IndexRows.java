@@ -58,7 +58,7 @@ public final class IndexRows {
     /** Returns the prefix of the list of the finished jobs that have a term. */
     public static ByteString list(JobTerm term) {
         return new KeyWriter(TERM)
-                .number(term.field().ordinal())
+                .number(term.field().code())
                 .text(term.value())
                 .done();
     }

@@ -17,17 +17,28 @@ public record JobTerm(Field field, String value) implements Comparable<JobTerm> 
 
     private static final int VALUE_CHARS_MAX = 128;
 
-    /** The index of history stores these by their position, so a change of their order needs a new version of that index. */
+    /** Lists the fields that have an index. */
     public enum Field {
-        OWNER,
-        TENANT,
-        PHASE,
-        PARTITION,
-        QOS,
-        SLURM_NAME,
-        ARRAY,
-        RETRIED,
-        NODE
+        OWNER(0),
+        TENANT(1),
+        PHASE(2),
+        PARTITION(3),
+        QOS(4),
+        SLURM_NAME(5),
+        ARRAY(6),
+        RETRIED(7),
+        NODE(8);
+
+        private final int code;
+
+        Field(int code) {
+            this.code = code;
+        }
+
+        /** Returns the number under which the index of history stores it. */
+        public int code() {
+            return code;
+        }
     }
 
     public JobTerm {

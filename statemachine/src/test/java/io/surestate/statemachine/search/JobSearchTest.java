@@ -48,6 +48,7 @@ class JobSearchTest {
     private static final int STEPS = 500;
     private static final int SEARCHES = 150;
     private static final long HOUR_MILLIS = 3_600_000;
+    private static final long DAY_MILLIS = 24 * HOUR_MILLIS;
 
     @TempDir
     private Path directory;
@@ -171,14 +172,14 @@ class JobSearchTest {
         StateEngine engine = StateEngine.open(new Counting(new InMemoryStateStore(), rows));
         apply(engine, 1, Commands.init(), owned("long", "user-3"));
         for (int n = 0; n < days * 50; n++) {
-            long time = n * 24 * HOUR_MILLIS / 50 + 2;
+            long time = n * DAY_MILLIS / 50 + 2;
             apply(engine, time, owned("job-" + n, "user-" + n % 10), Commands.cancel(n % 10 == 0 ? "" : "job-" + n));
         }
-        apply(engine, days * 24 * HOUR_MILLIS, Commands.cancel("long"));
+        apply(engine, days * DAY_MILLIS, Commands.cancel("long"));
         JobFilter day = JobFilter.newBuilder()
                 .addOwners("user-3")
-                .setStartMillis(10 * 24 * HOUR_MILLIS)
-                .setEndMillis(11 * 24 * HOUR_MILLIS)
+                .setStartMillis(10 * DAY_MILLIS)
+                .setEndMillis(11 * DAY_MILLIS)
                 .build();
         rows.set(0);
         JobSearch search = new JobSearch(engine.view(), day, List.of(), Scope.ALL, Order.NEWEST_FIRST, "");

@@ -1,16 +1,22 @@
 package io.surestate.server.access.privacy;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.TaskGroup;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The parts of jobs and services that others may see: what they ask for and how far they are. A field that is added to a spec is private until it is listed here. Pure. */
 final class PublicFields {
-    private static final Set<String> OF_SPEC = Set.of(
+    private static final List<FieldDescriptor> OF_SPEC = fields(
+            JobSpec.getDescriptor(),
             "type",
             "priority",
             "scheduler",
@@ -31,7 +37,8 @@ final class PublicFields {
             "regions",
             "job_class",
             "qos");
-    private static final Set<String> OF_GROUP = Set.of(
+    private static final List<FieldDescriptor> OF_GROUP = fields(
+            TaskGroup.getDescriptor(),
             "name",
             "count",
             "resources",
@@ -86,12 +93,19 @@ final class PublicFields {
         return shown.build();
     }
 
-    private static <B extends Message.Builder> B copy(Message from, Set<String> names, B to) {
-        from.getAllFields().forEach((field, value) -> {
-            if (names.contains(field.getName())) {
-                to.setField(field, value);
+    /** A list has thousands of jobs, so only the public fields are looked at, which are resolved once. */
+    private static <B extends Message.Builder> B copy(Message from, List<FieldDescriptor> fields, B to) {
+        for (FieldDescriptor field : fields) {
+            if (field.isRepeated() ? from.getRepeatedFieldCount(field) > 0 : from.hasField(field)) {
+                to.setField(field, from.getField(field));
             }
-        });
+        }
         return to;
+    }
+
+    private static List<FieldDescriptor> fields(Descriptor type, String... names) {
+        return Stream.of(names)
+                .map(name -> Objects.requireNonNull(type.findFieldByName(name), name))
+                .toList();
     }
 }
