@@ -231,6 +231,11 @@ public final class StateMemoryLimit {
             case COMMIT_PLAN -> growth(command.getCommitPlan().getPlan());
             case HOLD_PLAN -> growth(command.getHoldPlan().getPlan());
             case PLAN_NODE, RESIZE_JOB, UPDATE_JOB, AMEND_JOB, SIGNAL_JOB -> HeapSize.ofEntity(command);
+            case CHANGE_JOBS ->
+                command.getChangeJobs().getChangesList().stream()
+                        .filter(change -> change.hasUpdate() || change.hasAmend())
+                        .mapToLong(HeapSize::ofEntity)
+                        .sum();
             case PUT_RESOURCES -> isOfUser(command) ? HeapSize.ofEntity(command) : 0;
             default -> 0;
         };

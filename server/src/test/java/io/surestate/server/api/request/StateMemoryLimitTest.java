@@ -54,6 +54,19 @@ class StateMemoryLimitTest {
     }
 
     @Test
+    void refusesUpdatesButNoCancelsOfSeveralJobsWhileTheMemoryIsFull() {
+        server.submit(wide);
+        StateMemoryLimit full = new StateMemoryLimit(1);
+        Envelope.Builder command = Envelope.newBuilder();
+
+        command.getChangeJobsBuilder().addChangesBuilder().getCancelBuilder().setJob("wide");
+        assertThat(full.refusal(server.state(), command.build())).isEmpty();
+
+        command.getChangeJobsBuilder().addChangesBuilder().getUpdateBuilder().setJob("wide");
+        assertThat(full.refusal(server.state(), command.build()).orElseThrow()).hasMessageContaining("server memory");
+    }
+
+    @Test
     void countsJobsThatAreBeingCommitted() {
         CompletableFuture<String> first = new CompletableFuture<>();
         limit.reserving(server::state, submit(wide), false, command -> first);
