@@ -9,7 +9,7 @@ if [[ -z ${work:-} ]]; then
     export SURESTATE_DISTRIBUTION=$top/dist/target/surestate
   fi
   work=$(mktemp -d /var/tmp/surestate-bench.XXXXXX)
-  trap '[[ -n ${KEEP:-} ]] || rm -rf "$work"' EXIT
+  trap 'find /sys/fs/cgroup/{,*/}"${work##*/}"-* -depth -type d -delete 2>/dev/null || :; [[ -n ${KEEP:-} ]] || rm -rf "$work"' EXIT
   work=$work unshare --net --mount --pid --fork --mount-proc --kill-child "$0" "$@"
   exit
 fi
@@ -40,9 +40,10 @@ await() {
   exit 1
 }
 
-# start_cluster NODES: one server, and agents that each report 192 cores and 8 GPUs. Limits are not enforced.
+# start_cluster NODES: one server, and agents that each report 192 cores and 8 GPUs. Limits are enforced only if the
+# variable CGROUPS is set, and jobs then run as nobody.
 start_cluster() {
-  local node gpu
+  local node gpu isolation="controlGroups: 'OFF'"
   mkdir -p "$work/sys/devices/system/cpu"
   echo 0-191 >"$work/sys/devices/system/cpu/online"
   echo 'Cpus_allowed_list: 0-191' >"$work/status"
@@ -58,9 +59,10 @@ start_cluster() {
       echo END
     } >"$work/gpus-$node"
     chmod +x "$work/gpus-$node"
+    [[ -z ${CGROUPS:-} ]] || isolation="controlGroups: REQUIRED, controlGroupParent: ${work##*/}-$node, user: nobody"
     printf '%s\n' 'clusterId: bench' "nodeName: n$node" "address: 127.0.0.$node" 'servers: ["127.0.0.1:7300"]' \
       "dataDir: $work/n$node" "sysfsRoot: $work/sys" "discovery: {plugins: [$work/gpus-$node]}" \
-      "drivers: {controlGroups: 'OFF', pinCores: false, images: [$work]}" "${@:2}" >"$work/n$node.yaml"
+      "drivers: {$isolation, pinCores: false, images: [$work]}" "${@:2}" >"$work/n$node.yaml"
     # The nodes have one host name, so Open MPI gives their shared memory segments the same names.
     unshare --mount sh -c 'mount -t tmpfs shm /dev/shm && mount --bind "$0" /proc/$$/status && exec surestate-agent --config "$1"' \
       "$work/status" "$work/n$node.yaml" >"$work/n$node.log" 2>&1 &

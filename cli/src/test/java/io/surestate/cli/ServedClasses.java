@@ -55,6 +55,7 @@ final class ServedClasses {
                     "slurm.step.JobAllocation",
                     "slurm.step.JobComponents",
                     "slurm.step.Step",
+                    "slurm.step.StepRelay",
                     "slurm.submit.InteractiveJob")
             + ")(\\$.*)?");
 

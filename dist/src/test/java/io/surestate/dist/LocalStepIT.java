@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.agent.step.StepRuntime;
+import io.surestate.api.StepProtocol;
 import io.surestate.slurm.batch.InputVariables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -184,10 +185,11 @@ class LocalStepIT {
     }
 
     @Test
-    void aJobOfSeveralNodesLeavesAStepToSsctlOnceThisNodeIsBusy() throws IOException {
+    void aJobOfSeveralNodesLeavesAStepToSsctlIfThisNodeIsBusyAndThereIsNoRelay() throws IOException {
         allocate("n1 slots=1\nn2 slots=1\n", "host[1-2]", "1(x2)");
 
         assertThat(run("srun true").output()).startsWith("slurm srun");
+        // This ssctl starts no step relay.
         assertThat(run("srun -n1 sh -c 'echo first; env -u SURESTATE_STEP srun -n1 true'")
                         .output())
                 .isEqualToNormalizingWhitespace("first slurm srun -n1 true");
@@ -207,6 +209,106 @@ class LocalStepIT {
 
         assertThat(second.process().waitFor()).isZero();
         await().atMost(SOON).until(() -> second.text().contains("second"));
+    }
+
+    /** Runs a script beside step 0, which holds both CPUs until {@code release}. {@code queue N COMMAND} waits for the ticket N. */
+    private String runFarm(String script) {
+        return run("""
+                await() { until "$@"; do sleep 0.02; done; }
+                parked() { grep -q surestate-park /proc/$1/comm; }
+                queue() { "${@:2}" & await eval "test -p .surestate-batch/queue-*/$1"; }
+                release() { : >end; }
+                export SLURM_MEM_PER_NODE=256; mkfifo end; srun -c2 sh -c 'touch full; cat end' & await test -e full
+                """ + script).output().replace(StepProtocol.SLOT_WAIT_MESSAGE + "\n", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingStepsKeepTheirOrderAndAllThatTheyInherit(boolean canPark) {
+        assertThat(runFarm((canPark ? "" : "rm scripts/surestate-park; parked() { :; }; ") + """
+                module() { echo loaded; }; export -f module
+                for i in 1 2 3 4; do
+                  srun -c2 bash -c 'read -r i; echo $i $SLURM_STEPID $(module) $(cat <&7) ${PERL_BADLANG-unset}; exit $i' <<<$i 7<<<seven 2>/dev/null &
+                  pids[i]=$!; await eval "test -p .surestate-batch/queue-*/$i"
+                  ((i == 1)) || await parked $!
+                done
+                kill ${pids[2]}; wait ${pids[2]}; codes=$?
+                release; for i in 1 3 4; do wait ${pids[i]}; codes+=" $?"; done; echo $codes
+                """)
+                        .lines())
+                .containsExactly(
+                        "1 1 loaded seven unset", "3 2 loaded seven unset", "4 3 loaded seven unset", "143 1 3 4");
+    }
+
+    @Test
+    void aParkedSrunHasLessThan64KibibytesOfItsOwn() {
+        String kibibytes = runFarm("""
+                queue 1 srun true; queue 2 srun true
+                await eval 'awk "/^Name/ { name = \\$2 } /^RssAnon/ && name ~ /park/ { print \\$2; found = 1 } END { exit !found }" /proc/$!/status'
+                release; wait
+                """);
+
+        assertThat(Integer.parseInt(kibibytes.strip())).isLessThan(64);
+    }
+
+    @Test
+    void aStepThatWaitsHoldsUpNoSmallerOne() {
+        assertThat(run("""
+                mkfifo end; srun sh -c 'touch held; cat end' & until test -e held; do sleep 0.02; done
+                srun -c2 echo large & until test -p .surestate-batch/queue-*/1; do sleep 0.02; done
+                srun echo small; : >end; wait
+                """).output().replace(StepProtocol.SLOT_WAIT_MESSAGE + "\n", ""))
+                .isEqualTo("small\nlarge\n");
+    }
+
+    @Test
+    void immediateEndsTheWaitOfTheFirstAndOfAParkedStep() {
+        String refusal =
+                "srun: error: Unable to create step for job 17: Requested nodes are busy, or the job cannot start yet";
+
+        assertThat(runFarm("""
+                srun -I true; echo $?; queue 2 srun echo patient
+                SLURM_EXIT_IMMEDIATE=9 srun --immediate=1 true; echo $?; release; wait
+                """).lines()).containsExactly(refusal, "1", refusal, "9", "patient");
+    }
+
+    @Test
+    void theEndOfTheJobStartsNoWaitingStep() {
+        assertThat(runFarm("""
+                queue 1 srun true; first=$!; queue 2 srun true; await parked $!
+                mv .surestate-batch/allocation .; kill $first; wait $!; echo $?; release; wait
+                """).lines()).containsExactly("ssctl: srun: the job has ended", "1");
+    }
+
+    @Test
+    @Tag("slurm")
+    void onlyTheFirstOfTheStepsThatNeedSsctlHasAJvmAndEachAnnouncesItsWaitOnce() {
+        assertThat(runFarm("export SSCTL=" + SSCTL + "\n" + """
+                for i in 1 2 3; do queue $i srun -n2 sh -c 'echo $SLURM_STEPID${SURESTATE_SRUN_WAITED_MILLIS-}' 2>$i.err; pids[i]=$!; done
+                for i in 1 2 3; do await test -s $i.err; done
+                await parked ${pids[2]}; await parked ${pids[3]}; cat /proc/${pids[1]}/comm
+                srun -n2 -I true 2>&1 | grep -o 'Unable to create step'
+                release; wait; cat ?.err | wc -l
+                """).lines())
+                .startsWith("java", "Unable to create step")
+                .endsWith("3")
+                .containsExactlyInAnyOrder("java", "Unable to create step", "1", "1", "2", "2", "3", "3", "3");
+    }
+
+    @Test
+    void aParkedSrunOfARunningTaskPassesOnSignalsAndTheExitCode() {
+        assertThat(run("""
+                await() { until "$@"; do sleep 0.02; done; }
+                parked() { grep -q surestate-park /proc/$1/comm; }
+                perl -MFcntl -e 'open F, "+>>.surestate-batch/slots"; fcntl F, F_SETLK, $_ = pack "ssx4qqix4", F_WRLCK, 0, 1 << 50, 0, 0;
+                  open G, ">locked"; sleep' & locks=$!; await test -e locked
+                begin() {
+                  srun sh -c 'trap "exit 4" USR1; trap "echo saved; exit" TERM; touch runs; while :; do sleep 0.02; done 2>/dev/null' 2>/dev/null &
+                  await test -e runs; rm runs; await parked $!
+                }
+                begin; kill -USR1 $!; wait $!; echo $?
+                begin; kill $!; wait $!; echo $?; kill $locks
+                """).output().lines()).containsExactly("4", "saved", "143");
     }
 
     @Test

@@ -85,6 +85,19 @@ public final class StepProtocol {
     public static final String SLOT_WAIT_MESSAGE =
             "srun: waiting for CPUs or GPUs that other steps use; --overlap shares them";
 
+    /** In the file of slots, each node has so many bytes for its CPUs, and then as many for its GPUs. */
+    public static final long SLOTS_PER_KIND = 1 << 20;
+    /** This variable tells ssctl for how many milliseconds its step has already waited in a queue of the agent's srun. */
+    public static final String WAITED_VARIABLE = "SURESTATE_SRUN_WAITED_MILLIS";
+
+    /** The step relay greets with this. The next three are the types of its frames, and srun sends the last. */
+    public static final String RELAY_READY = "H";
+
+    public static final String RELAY_OUTPUT = "O";
+    public static final String RELAY_ERROR = "E";
+    public static final String RELAY_EXIT = "X";
+    public static final String RELAY_STOP = "S";
+
     /** This is the grace period of a step whose agent states none. */
     public static final long DEFAULT_STOP_GRACE_MILLIS = JobLimits.STOP_GRACE_MILLIS_SBATCH;
 

@@ -160,6 +160,18 @@ public final class TaskExec {
         return List.of("script", "-q", "-e", "-f", "-c", sized, "/dev/null");
     }
 
+    /** Counts the cores of a task, which are none if it is not on this node. */
+    public int cores(String allocationId) {
+        Optional<TaskDirectory> directory = directory(allocationId);
+        try {
+            return directory.isEmpty()
+                    ? 0
+                    : start(directory.get()).task().getAllocation().getClaim().getCoresCount();
+        } catch (IOException | IllegalStateException unreadable) {
+            return 0;
+        }
+    }
+
     /** Whether the task has ended or is being ended. */
     public boolean over(String allocationId) {
         Optional<TaskDirectory> directory = directory(allocationId);

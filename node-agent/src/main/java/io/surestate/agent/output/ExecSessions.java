@@ -5,8 +5,8 @@ import io.surestate.agent.launch.TaskExec;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.ExecOrder;
+import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /** The commands that callers run within tasks of this node, a bounded number at one time. Thread-safe. */
@@ -14,9 +14,7 @@ public final class ExecSessions {
     private final Supplier<Channel> leader;
     private final TaskExec entry;
     private final Executor threads;
-    private final Semaphore commands = new Semaphore(AgentLimits.withReserve(AgentLimits.EXECS_PER_NODE_MAX));
-    /** Counted apart, so that a browser's connections keep no step from starting. */
-    private final Semaphore connections = new Semaphore(AgentLimits.withReserve(AgentLimits.FORWARDS_PER_NODE_MAX));
+    private final ExecLimits limits = new ExecLimits();
 
     /** @param threads takes four pieces of work for each command at one time, some of which wait long */
     public ExecSessions(Supplier<Channel> leader, TaskExec entry, Executor threads) {
@@ -28,20 +26,20 @@ public final class ExecSessions {
     void handle(ExecOrder order) {
         ExecSession session = new ExecSession(order, entry, threads);
         AgentsGrpc.newStub(leader.get()).attachExec(session);
-        boolean forward = order.getStart().getPort() != 0;
-        Semaphore places = forward ? connections : commands;
-        if (!places.tryAcquire()) {
-            session.refuse((forward
-                            ? "forwarded connections to tasks of this node: " + AgentLimits.FORWARDS_PER_NODE_MAX
-                            : "commands in tasks of this node: " + AgentLimits.EXECS_PER_NODE_MAX)
-                    + " (expected: fewer at one time)");
-            return;
-        }
         threads.execute(() -> {
+            Optional<Runnable> release =
+                    limits.open(order, ExecLimits.isOfStep(order) ? entry.cores(order.getAllocationId()) : 0);
+            if (release.isEmpty()) {
+                session.refuse((order.getStart().getPort() != 0
+                                ? "forwarded connections to tasks of this node: " + AgentLimits.FORWARDS_PER_NODE_MAX
+                                : "commands in tasks of this node: " + AgentLimits.EXECS_PER_NODE_MAX)
+                        + " (expected: fewer at one time)");
+                return;
+            }
             try {
                 session.run();
             } finally {
-                places.release();
+                release.get().run();
             }
         });
     }

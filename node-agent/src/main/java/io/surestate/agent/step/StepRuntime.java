@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Installs the programs that sbatch jobs run in their tasks. Running jobs may start one at any time, so each version of
@@ -57,6 +58,11 @@ public final class StepRuntime {
         activate(directory, version);
         for (String program : PROGRAMS) {
             Scripts.makeExecutable(Scripts.install(StepRuntime.class, program, directory));
+        }
+        Optional<byte[]> park = ParkProgram.of(System.getProperty("os.arch"));
+        if (park.isPresent()) {
+            DurableFiles.replace(directory.resolve(ParkProgram.NAME), park.get());
+            Scripts.makeExecutable(directory.resolve(ParkProgram.NAME));
         }
         // Containers of steps mount something on these, each in a mount namespace of its own.
         for (String mountPoint : List.of("mounts", "mounts/agent", "mounts/container")) {

@@ -1,4 +1,4 @@
-# The system calls for mounts, namespaces and accounts, which Perl lacks. Functions die with a message on failure.
+# The system calls for mounts, namespaces, accounts and signals, which Perl lacks. Functions die with a message on failure.
 package Syscalls;
 use strict;
 use warnings;
@@ -52,6 +52,9 @@ my %NUMBERS = (
     setgroups     => [ 116, 159 ],
     setresuid     => [ 117, 147 ],
     setresgid     => [ 119, 149 ],
+    ppoll         => [ 271, 73 ],
+    signalfd4     => [ 289, 74 ],
+    rt_sigprocmask => [ 14, 135 ],
 );
 
 sub number_of {

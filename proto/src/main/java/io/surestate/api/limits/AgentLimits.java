@@ -36,6 +36,9 @@ public interface AgentLimits {
     /** Commands that one agent runs within tasks at one time. */
     int EXECS_PER_NODE_MAX = 16;
 
+    /** Further commands of a task's steps, for each of its cores: one for a step's tasks, and one for its input or a signal. */
+    int STEP_EXECS_PER_CORE_MAX = 2;
+
     /** Images that the steps of one task get from the agent. */
     int STEP_IMAGES_PER_TASK_MAX = 32;
 

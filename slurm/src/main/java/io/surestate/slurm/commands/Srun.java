@@ -28,6 +28,7 @@ import io.surestate.slurm.step.JobAllocation;
 import io.surestate.slurm.step.JobComponents;
 import io.surestate.slurm.step.SrunSignals;
 import io.surestate.slurm.step.Step;
+import io.surestate.slurm.step.StepRelay;
 import io.surestate.slurm.submit.AttachedJob;
 import io.surestate.slurm.submit.InteractiveJob;
 import io.surestate.slurm.submit.JobInput;
@@ -88,6 +89,12 @@ final class Srun extends SlurmCommand {
                     .ifPresent(job ->
                             JobComponents.read(job, connection).describe().forEach(context.out()::println));
             return ExitCode.DONE;
+        }
+        if (options.has("surestate-relay")) {
+            context.caller().requireOwnProcess();
+            return JobAllocation.find(context.environment())
+                    .map(job -> new StepRelay(context, job).run(connection))
+                    .orElse(ExitCode.REFUSED);
         }
         if (options.get("mpi").equals(Optional.of("list"))) {
             context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");

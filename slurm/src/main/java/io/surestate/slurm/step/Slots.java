@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * frees it however srun ends. Not thread-safe.
  */
 final class Slots implements AutoCloseable {
-    private static final long PER_KIND = 1 << 20;
+    private static final long PER_KIND = StepProtocol.SLOTS_PER_KIND;
     private static final int NUMBER_DIGITS = 10;
 
     private final FileChannel file;

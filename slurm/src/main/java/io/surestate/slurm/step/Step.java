@@ -92,7 +92,7 @@ public final class Step {
                         || job.variable("SLURM_OVERLAP").equals("1"))) {
             List<Slots.Share> shares = slots.tryTake(requests);
             Optional<Integer> patience = options.get("immediate").map(seconds -> Integer.valueOf("0" + seconds));
-            for (int polls = 0; shares.isEmpty(); polls++) {
+            for (long polls = pollsInQueue(); shares.isEmpty(); polls++) {
                 if (patience.isPresent() && POLL_INTERVAL.multipliedBy(polls).toSeconds() >= patience.get()) {
                     return Immediate.refuse(
                             context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
@@ -114,6 +114,13 @@ public final class Step {
         } catch (IOException | UncheckedIOException failed) {
             throw CliException.refused("srun: " + failed.getMessage());
         }
+    }
+
+    /** Returns the polls that would have fit into the step's wait before this JVM. It is one more if that wait was announced. */
+    private long pollsInQueue() {
+        String millis = job.variable(StepProtocol.WAITED_VARIABLE);
+        long polls = millis.matches("[0-9]{1,18}") ? Long.parseLong(millis) / StepProtocol.SLOT_POLL_MILLIS : 0;
+        return polls == StepProtocol.SLOT_SILENT_POLLS ? polls + 1 : polls;
     }
 
     private int launch(List<StepPart> parts, List<Slots.Share> shares, StepJournal journal) throws IOException {
@@ -287,12 +294,10 @@ public final class Step {
         write(journal.file(StepProtocol.PLAN_FILE), plan);
         input.ifPresent(data -> write(journal.file(StepProtocol.INPUT_FILE), data));
         stops.add(() -> write(journal.file(StepProtocol.STOP_FILE), ByteString.EMPTY));
+        ProcessBuilder supervisor = new ProcessBuilder(program().toString(), "run", journal.id());
+        supervisor.environment().remove(StepProtocol.WAITED_VARIABLE);
         try {
-            results.add(new ProcessBuilder(program().toString(), "run", journal.id())
-                    .inheritIO()
-                    .start()
-                    .onExit()
-                    .thenApply(Process::exitValue));
+            results.add(supervisor.inheritIO().start().onExit().thenApply(Process::exitValue));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -51,6 +51,13 @@ final class StepJournal {
         });
     }
 
+    /** Takes up a step whose number the agent's srun has claimed. */
+    StepJournal(JobAllocation job, int number, InstantSource time) {
+        this.job = job;
+        this.time = time;
+        this.number = number;
+    }
+
     private static String origin(JobAllocation job) {
         return job.variable("SURESTATE_GROUP") + "." + job.variable("SURESTATE_INDEX") + ".";
     }
@@ -120,7 +127,8 @@ final class StepJournal {
         }
         log("end", exitCode);
         boolean unused = file(PIDS_FILE).toFile().length() == 0 || Files.exists(file(TERMINAL_FILE));
-        Stream<String> rest = Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
+        Stream<String> rest = Stream.of(
+                StepProtocol.CONTROL_FILE, StepProtocol.PLAN_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
         Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
                 .map(name -> file(name).toFile())
                 .forEach(File::delete);

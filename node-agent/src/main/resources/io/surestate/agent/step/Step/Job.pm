@@ -3,11 +3,11 @@ package Step::Job;
 use strict;
 use warnings;
 use Exporter qw(import);
-use Step::Files qw(append_file);
+use Step::Files qw(append_file slurp);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
 our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory state_directory step_directory step_id log_step stop_grace_seconds
-    decode_variables expand_file_name report fail);
+    decode_variables expand_file_name memory_mebibytes uptime report fail refuse);
 
 # This file of a step lists its ranks that run on this node.
 use constant PIDS_FILE => 'pids';
@@ -60,6 +60,17 @@ sub stop_grace_seconds {
     return ($ENV{SURESTATE_STOP_GRACE_MILLIS} // DEFAULT_STOP_GRACE_MILLIS) / 1000;
 }
 
+# Returns the memory that the job has asked for on this node. Without a request, it assumes a gibibyte for each CPU.
+sub memory_mebibytes {
+    my ($per_node, $per_cpu, $cpus) = map { ($ENV{"SLURM_$_"} // '') =~ /\A([0-9]{1,9})\z/ ? 0 + $1 : 0 } qw(MEM_PER_NODE MEM_PER_CPU CPUS_ON_NODE);
+    return $per_node || ($per_cpu || 1024) * ($cpus || 1);
+}
+
+# Returns seconds of a clock that nobody sets.
+sub uptime {
+    return (split ' ', slurp('/proc/uptime') // time)[0];
+}
+
 # Expands a pattern of Slurm, such as %x-%4j.out, for the first task. Letters without a value stay as they are.
 sub expand_file_name {
     my ($pattern, %further) = @_;
@@ -83,6 +94,13 @@ sub fail {
     my ($message, $code) = @_;
     warn "srun: $ENV{SURESTATE_NODE}: $message\n";
     exit($code // 1);
+}
+
+# Ends srun as ssctl does when it refuses a step.
+sub refuse {
+    my ($message) = @_;
+    warn "ssctl: srun: $message\n";
+    exit 1;
 }
 
 1;

@@ -1,56 +1,32 @@
-# Acts as srun for a step of one task on this node, without a JVM. Every other step, and every error in a command line, is left
-# to ssctl (io.surestate.slurm.step), with which this shares the files of slots and steps. LocalStepIT compares the two.
+# Acts as srun for a simple step, which has one task and few options, without a JVM of its own. Every other step, and every error in a
+# command line, is left to ssctl (io.surestate.slurm.step), with which this shares the files of slots and steps. LocalStepIT and
+# TaskFarmIT compare the two.
 package Step::LocalSrun;
 use strict;
 use warnings;
-use Cwd qw(realpath);
-use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_RDWR SEEK_SET);
+use Cwd qw(getcwd realpath);
 use Step::CommandFiles ();
-use Step::Files qw(append_file encode_fields slurp touch write_file);
-use Step::Job qw(PIDS_FILE expand_file_name log_step scripts_directory state_directory step_directory step_id stop_grace_seconds);
-use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of pause);
-use Step::Protocol qw(ALLOCATION_FILE CONTROL_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE RUNNING_FILE SLOTS_FILE SLOT_POLL_MILLIS
-    SLOT_SILENT_POLLS SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS);
+use Step::Files qw(encode_fields slurp write_file);
+use Step::Job qw(expand_file_name log_step refuse state_directory step_directory step_id);
+use Step::LocalTask;
+use Step::Park ();
+use Step::Process qw(pause);
+use Step::Protocol qw(ALLOCATION_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE SLOT_POLL_MILLIS STATE_DIRECTORY);
+use Step::Queue ();
+use Step::RunningStep ();
+use Step::Slots ();
 use Step::SlurmMode ();
+use Step::SrunOptions ();
 
-# These are the options that such a step may have, with the values that need no further work. One with undef takes no value.
-my %VALUES = (
-    (map { $_ => qr/\A1\z/ } qw(ntasks nodes ntasks-per-node)),
-    (map { $_ => qr/\A(?!(?:all|none|-|[0-9]+)\z)[^\\]+\z/ } qw(output error)),
-    (map { $_ => qr/\Anone\z/ } qw(gpu-bind mpi)),
-    (map { $_ => qr// } qw(job-name cpu-bind)),
-    (map { $_ => undef } qw(label unbuffered overlap exact exclusive preserve-env quiet kill-on-bad-exit)),
-    'cpus-per-task' => qr/\A[1-9][0-9]{0,5}\z/,
-    'export' => qr/\AALL\z/,
-    'open-mode' => qr/\A(?:append|truncate)\z/,
-);
-my %LONG_NAMES = qw(n ntasks N nodes c cpus-per-task o output e error J job-name l label u unbuffered E preserve-env
-    Q quiet K kill-on-bad-exit);
+# The first srun of a queue looks for CPUs after this time, and then ever less often, up to SLOT_POLL_MILLIS.
+use constant { FIRST_POLL_MILLIS => 10, POLL_GROWTH => 1.2 };
+
 my $OPTION_VARIABLES = qr/\A(?:SRUN_(?!CPUS_PER_TASK\z)|PYXIS_
     |SLURM_(?:OPEN_MODE|LABELIO|WAIT|TASK_PROLOG|TASK_EPILOG|MPI_TYPE|HET_SIZE|UMASK|GPU_BIND|GPUS_PER_TASK|STD(?:IN|OUT|ERR)MODE|DEBUG
         |UNBUFFEREDIO|DISTRIBUTION|HOSTFILE|EXPORT_ENV|WORKING_DIR|REMOTE_CWD|TIMELIMIT|IMMEDIATE|DISABLE_STATUS|STEP_GRES|CPU_BIND
         |MEM_BIND|PROLOG|EPILOG|BCAST|OVERCOMMIT)\z)/x;
-my $interrupted_at = -1;
-my %FORWARDED = (USR1 => 10, USR2 => 12);
-my %EXIT_CODES = (HUP => HUNG_UP, INT => INTERRUPTED, TERM => TERMINATED);
 
-# Returns the options by long name and the command, or nothing.
-sub parse_options {
-    my (@words) = @_;
-    my %options;
-    while (@words && $words[0] =~ /\A-/) {
-        my $word = shift @words;
-        last if $word eq '--';
-        my ($name, $value) = $word =~ /\A--([^=]+)(?:=(.*))?\z/s ? ($1, $2) : $word =~ /\A-(.)(.+)?\z/s ? ($LONG_NAMES{$1}, $2) : ();
-        return if !defined $name || !exists $VALUES{$name};
-        $value //= shift @words if $VALUES{$name};
-        return if $VALUES{$name} ? !defined $value || $value !~ $VALUES{$name} : defined $value;
-        $options{$name} = $value // 1;
-    }
-    return @words && !grep({ $_ eq ':' } @words) ? (\%options, @words) : ();
-}
-
-# Returns the job's number of nodes, its CPUs on each, and the CPUs of the task; nothing unless the step is one task here.
+# Returns the names of the job's nodes, its CPUs on each, and the CPUs of the task; nothing unless the step is one task.
 sub place_task {
     my ($options, $state) = @_;
     my @hosts = split /\n/, slurp("$state/" . HOST_FILE) // return;
@@ -64,70 +40,19 @@ sub place_task {
     my ($inherited) = grep { /\A[0-9]{1,6}\z/ } map { $ENV{$_} // '' } qw(SRUN_CPUS_PER_TASK SLURM_CPUS_PER_TASK);
     $inherited = 0 + ($inherited // 0) || 1;
     my $wanted = $options->{'cpus-per-task'} // ($inherited < $cpus ? $inherited : $cpus);
-    return $one_task && $first eq $ENV{SURESTATE_NODE} && $wanted <= $cpus ? (scalar @hosts, $cpus, $wanted) : ();
+    return $one_task && $first eq $ENV{SURESTATE_NODE} && $wanted <= $cpus ? ([ map { s/ slots=.*//r } @hosts ], $cpus, $wanted) : ();
 }
 
-# The layout is that of struct flock on 64-bit Linux. A length of 0 means all bytes from the start.
-sub lock_bytes {
-    my ($file, $command, $type, $start, $length) = @_;
-    return fcntl $file, $command, my $range = pack 's s x4 q q i x4', $type, SEEK_SET, $start, $length, 0;
-}
-
-# Byte 0 serializes the attempts, and the next bytes stand for the CPUs of the job's first node.
-sub take_cpus {
-    my ($slots, $existing, $wanted) = @_;
-    lock_bytes($slots, F_SETLKW, F_WRLCK, 0, 1) or die "srun: the job's CPUs cannot be locked: $!\n";
-    for my $slot (1 .. $existing) {
-        $wanted-- if $wanted && lock_bytes($slots, F_SETLK, F_WRLCK, $slot, 1);
-    }
-    lock_bytes($slots, F_SETLK, F_UNLCK, 0, $wanted ? 0 : 1);
-    return !$wanted;
-}
-
-sub refuse {
-    my ($message) = @_;
-    warn "ssctl: srun: $message\n";
-    exit 1;
-}
-
-# Returns the step's number and its id, which is unique in the job. The content of the file of slots is the next number.
-sub claim_step {
-    my ($slots) = @_;
-    lock_bytes($slots, F_SETLKW, F_WRLCK, 0, 1) or refuse("the job's steps cannot be locked: $!");
-    sysread $slots, my $next, 16;
-    my $number = $next =~ /\A([0-9]{1,10})/ ? $1 : 0;
-    until (mkdir step_directory(step_id($number))) {
-        -d step_directory(step_id($number)) or refuse(step_directory(step_id($number)) . ': cannot be created');
-        $number++;
-    }
-    touch(step_directory(step_id($number)) . '/' . RUNNING_FILE);
-    sysseek $slots, 0, SEEK_SET;
-    syswrite $slots, $number + 1;
-    lock_bytes($slots, F_SETLK, F_UNLCK, 0, 1);
-    return ($number, step_id($number));
-}
-
-# Returns the exit code.
-sub end_step {
-    my ($number, $code) = @_;
-    log_step(end => $number, $code);
-    my $directory = step_directory(step_id($number));
-    unlink "$directory/" . RUNNING_FILE;
-    return $code if -s join('/', $directory, PIDS_FILE);
-    unlink map { "$directory/$_" } CONTROL_FILE, PIDS_FILE, STOP_FILE;
-    rmdir $directory;
-    return $code;
-}
-
+# The relay adds SLURM_STEP_NODELIST for another node.
 sub variable_fields {
-    my ($options, $number, $has_step_id) = @_;
+    my ($options, $number, $has_step_id, $node) = @_;
     my %variables = %ENV;
-    delete @variables{ 'SLURM_STEP_ID', split / /, OUTER_STEP_VARIABLES };
+    delete @variables{ qw(SLURM_STEP_ID SLURM_STEP_NODELIST), split / /, OUTER_STEP_VARIABLES };
     my %slurm = (
         (map { $_ => 1 } qw(STEP_NUM_TASKS STEP_NUM_NODES STEP_TASKS_PER_NODE)),
         (map { $_ => 1 } $options->{'preserve-env'} ? () : qw(NTASKS NPROCS NNODES TASKS_PER_NODE)),
         (map { uc(tr/-/_/r) => $options->{$_} } grep { $options->{$_} } qw(cpus-per-task ntasks-per-node)),
-        (map { $_ => $ENV{SLURMD_NODENAME} } qw(STEP_NODELIST LAUNCH_NODE_IPADDR SRUN_COMM_HOST)),
+        (map { $_ => $ENV{SLURMD_NODENAME} } qw(LAUNCH_NODE_IPADDR SRUN_COMM_HOST), $node ? () : 'STEP_NODELIST'),
         (map { $_ => $number } 'STEPID', $has_step_id ? 'STEP_ID' : ()),
         (Step::SlurmMode::sets_default_distribution() ? (DISTRIBUTION => 'cyclic') : ()),
         (map { $_ => 0 } qw(NODEID GTIDS PROCID LOCALID)),
@@ -138,12 +63,12 @@ sub variable_fields {
 
 # Also empties the files that exist, since the task appends to them.
 sub output_fields {
-    my ($options, $number) = @_;
+    my ($options, $number, $host) = @_;
     my %patterns = (output => $options->{output}, error => $options->{error} // $options->{output});
     my @fields = $options->{label} ? 'label 0: ' : ();
     for my $stream (grep { defined $patterns{$_} } qw(output error)) {
         my $file = expand_file_name($patterns{$stream}, s => $number, J => "$ENV{SLURM_JOB_ID}.$number",
-            a => $ENV{SLURM_ARRAY_TASK_ID} // '', u => $ENV{USER} // '');
+            a => $ENV{SLURM_ARRAY_TASK_ID} // '', u => $ENV{USER} // '', N => $host);
         if (-f $file && ($options->{'open-mode'} // '') ne 'append') {
             truncate $file, 0 or refuse("$file: $!");
         }
@@ -152,39 +77,10 @@ sub output_fields {
     return @fields;
 }
 
-# In strict Slurm mode, only a second SIGINT within a second ends the step.
-sub is_first_interrupt {
-    my ($now) = split ' ', slurp('/proc/uptime') // time;
-    my $is_first = Step::SlurmMode::needs_second_interrupt() && $now - $interrupted_at > 1;
-    $interrupted_at = $now;
-    return $is_first;
-}
-
-# Returns the exit code of srun. A signal stops the step, and srun waits for that until the grace period is over.
-sub run_step {
-    my ($number, $id) = @_;
-    my $program = scripts_directory() . '/' . STEP_PROGRAM;
-    my $signalled;
-    my @handled = grep { ($SIG{$_} // '') ne 'IGNORE' } keys %EXIT_CODES;
-    local $SIG{QUIT} = sub { };
-    local $SIG{ALRM} = sub { exit end_step($number, $signalled) };
-    local @SIG{ keys %FORWARDED } = (sub { append_file(step_directory($id) . '/' . CONTROL_FILE, "signal $FORWARDED{ $_[0] }\n") }) x keys %FORWARDED;
-    local @SIG{@handled} = (sub {
-        my ($signal) = @_;
-        return if $signalled;
-        return warn "srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=$ENV{SLURM_JOB_ID}.$number task 0: running\n"
-            if $signal eq 'INT' && is_first_interrupt();
-        $signalled = $EXIT_CODES{$signal};
-        log_step(cancel => $number);
-        touch(step_directory($id) . '/' . STOP_FILE);
-        alarm(STOP_MARGIN_SECONDS + stop_grace_seconds());
-    }) x @handled;
-    my $step = fork // refuse("fork: $!");
-    if (!$step) {
-        exec $program, 'run', $id or refuse("$program: $!");
-    }
-    waitpid $step, 0;
-    return end_step($number, $signalled // exit_code_of($?));
+# A task on srun's node inherits these. The directory of the job's task exists on this node only.
+sub inherited_fields {
+    my $directory = getcwd();
+    return (sprintf('umask %04o', umask), defined $directory && "$directory/" . STATE_DIRECTORY ne state_directory() ? "folder $directory" : ());
 }
 
 # Returns what the launcher of ssctl exports, and so the tasks of every other step inherit. Asking the launcher would take
@@ -208,45 +104,83 @@ sub has_step_id {
 sub environment_needs_ssctl {
     # The task is not in the foreground process group, so ssctl must read a terminal for it.
     return 1 if -t STDIN;
-    # PERL_UNICODE makes Perl decode the arguments.
-    return 1 if ${^UNICODE};
-    return 1 if grep { /$OPTION_VARIABLES/ } keys %ENV;
-    return scalar grep { !defined } @ENV{qw(SURESTATE_HOSTFILE SURESTATE_NODE SLURMD_NODENAME SLURM_JOB_ID)};
+    return scalar grep { /$OPTION_VARIABLES/ } keys %ENV;
 }
 
+sub can_use_relay {
+    require Step::RemoteTask;
+    return !Step::Relay::has_failed() && Step::RemoteTask::has_whole_input();
+}
+
+# Ends srun as the Java class Immediate does.
+sub give_up {
+    warn "srun: error: Unable to create step for job $ENV{SLURM_JOB_ID}: Requested nodes are busy, or the job cannot start yet\n";
+    my ($code) = grep { /\A[1-9][0-9]*\z/ && $_ < 256 } map { $ENV{"SLURM_EXIT_$_"} // '' } qw(IMMEDIATE ERROR);
+    exit($code // 1);
+}
+
+# Returns the node on which an attempt has taken the CPUs. srun is then still the first of its queue.
 sub await_cpus {
-    my ($slots, $cpus, $wanted) = @_;
-    my $polls = 0;
-    do {
-        warn SLOT_WAIT_MESSAGE . "\n" if $polls++ == SLOT_SILENT_POLLS;
-        pause(SLOT_POLL_MILLIS / 1000);
-    } until take_cpus($slots, $cpus, $wanted);
-    return;
+    my ($options, $attempt) = @_;
+    my $limit = $options->{immediate};
+    Step::Queue::await_turn(Step::SrunOptions::queue_name($options), $limit);
+    my ($node, $millis) = ($attempt->(), FIRST_POLL_MILLIS);
+    until (defined $node) {
+        Step::Park::release_start_lock();
+        give_up() if defined $limit && Step::Queue::seconds_waited() >= $limit;
+        Step::Queue::announce();
+        pause($millis / 1000);
+        $millis = $millis * POLL_GROWTH < SLOT_POLL_MILLIS ? $millis * POLL_GROWTH : SLOT_POLL_MILLIS;
+        $node = $attempt->();
+    }
+    return $node;
+}
+
+# Returns the index of the node whose CPUs it has taken, or undef if ssctl must wait for them.
+sub take_node {
+    my ($options, $slots, $nodes, @cpus) = @_;
+    my $here = Step::Slots::take_cpus($slots, @cpus, 0);
+    return $here if defined $here || $nodes > 1 && !can_use_relay();
+    my $attempt = sub { Step::Slots::take_cpus($slots, @cpus, 0 .. $nodes - 1) };
+    return $attempt->() // await_cpus($options, $attempt);
+}
+
+sub overlaps {
+    my ($options) = @_;
+    return $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1';
 }
 
 # Exits with the step, or returns without any effect if it needs ssctl.
+sub run_one_task {
+    my ($ssctl, $options, @command) = @_;
+    my ($hosts, $cpus, $wanted) = place_task($options, state_directory()) or return;
+    my ($has_step_id) = has_step_id(@command) or return;
+    my $slots = Step::Slots::open_file() or return;
+    my $node = overlaps($options) ? 0 : take_node($options, $slots, scalar @{$hosts}, $cpus, $wanted) // return;
+    my $relay = $node && (Step::Relay::connection($ssctl) or return);
+    my $number = Step::Slots::claim_step($slots);
+    Step::Queue::leave();
+    log_step(start => $number, 1, $wanted, 1, 0, $hosts->[$node], ($options->{'job-name'} // $command[0] =~ s{.*/}{}sr) =~ tr/\n/?/r);
+    warn "srun: warning: no counterpart in Surestate, ignored: --cpu-bind\n" if defined $options->{'cpu-bind'};
+    my $plan = encode_fields((map { "word $_" } @command), $options->{unbuffered} ? 'unbuffered 1' : (), $node ? inherited_fields() : (),
+        variable_fields($options, $number, $has_step_id, $node), 'rank 0', output_fields($options, $number, $hosts->[$node]));
+    my $id = step_id($number);
+    my $file = step_directory($id) . '/' . PLAN_FILE;
+    write_file($file, $node ? Step::RemoteTask::request($number, $node, $plan) : $plan) or refuse("$file: $!");
+    local %ENV = (%ENV, launcher_variables($ssctl));
+    exit Step::RunningStep::run($node ? Step::RemoteTask->new($id, $relay) : Step::LocalTask->new($id), $slots, $number);
+}
+
+# Exits with the step, or returns when it is time to leave it to ssctl.
 sub run_if_simple {
     my ($ssctl, @arguments) = @_;
-    return if environment_needs_ssctl();
-    my ($options, @command) = parse_options(@arguments) or return;
-    my $state = state_directory();
-    my ($nodes, $cpus, $wanted) = place_task($options, $state) or return;
-    my ($has_step_id) = has_step_id(@command) or return;
-    sysopen my $slots, "$state/" . SLOTS_FILE, O_RDWR | O_CREAT or return;
-    my $overlaps = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1';
-    my $placed = $overlaps || take_cpus($slots, $cpus, $wanted);
-    # Another node may have free CPUs.
-    return if !$placed && $nodes > 1;
-    warn "srun: warning: no counterpart in Surestate, ignored: --cpu-bind\n" if defined $options->{'cpu-bind'};
-    await_cpus($slots, $cpus, $wanted) if !$placed;
-    my ($number, $id) = claim_step($slots);
-    log_step(start => $number, 1, $wanted, 1, 0, $ENV{SURESTATE_NODE}, ($options->{'job-name'} // $command[0] =~ s{.*/}{}sr) =~ tr/\n/?/r);
-    my @fields = ((map { "word $_" } @command), $options->{unbuffered} ? 'unbuffered 1' : (), variable_fields($options, $number, $has_step_id),
-        'rank 0', output_fields($options, $number));
-    my $plan = step_directory($id) . '/' . PLAN_FILE;
-    write_file($plan, encode_fields(@fields)) or refuse("$plan: $!");
-    local %ENV = (%ENV, launcher_variables($ssctl));
-    exit run_step($number, $id);
+    # PERL_UNICODE makes Perl decode the arguments.
+    return if ${^UNICODE} || grep { !defined } @ENV{qw(SURESTATE_HOSTFILE SURESTATE_NODE SLURMD_NODENAME SLURM_JOB_ID)};
+    my ($options, @command) = Step::SrunOptions::parse(@arguments) or return;
+    run_one_task($ssctl, $options, @command) if Step::SrunOptions::are_simple($options) && !environment_needs_ssctl();
+    return if overlaps($options) || defined $ENV{SLURM_IMMEDIATE};
+    require Step::Handover;
+    return Step::Handover::await_turn($options);
 }
 
 1;
