@@ -124,13 +124,13 @@ class MemoryPressureTest {
     }
 
     @Test
-    void outcomesThatNobodyAcknowledgesCountToo() throws Exception {
+    void outcomesThatNobodyAcknowledgesLeaveTheHeapToNewJobs() throws Exception {
         List<String> accepted = submitUntilRefused(name -> job(name, 1, 1, 60_000));
         cancelAll(accepted);
         restart();
 
         assertThat(api.status().getJobsFinished()).isEqualTo(accepted.size());
-        assertThat(submitUntilRefused(name -> job(name, 1, 1, 60_000))).hasSizeLessThan(accepted.size() / 10);
+        assertThat(submitUntilRefused(name -> job(name, 1, 1, 60_000))).hasSizeGreaterThan(accepted.size() * 9 / 10);
     }
 
     @Test
