@@ -1,6 +1,8 @@
 package io.surestate.api;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.ExecStart;
+import java.util.List;
 
 /**
  * Defines the constants that srun, the agent and the agent's Perl programs for steps share. The agent copies each into the Perl module
@@ -129,4 +131,10 @@ public final class StepProtocol {
     public static final String ENCODED_VARIABLE_PREFIX = "SLURM_ENCODED_";
 
     private StepProtocol() {}
+
+    /** Returns whether an Exec starts or controls a step. */
+    public static boolean isOfStep(ExecStart start) {
+        return start.getCommandCount() > 0
+                && List.of(STEP_PROGRAM, CONTROL_PROGRAM, CONTAINER_PROGRAM).contains(start.getCommand(0));
+    }
 }

@@ -6,16 +6,12 @@ import io.surestate.api.v1.ExecOrder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Counts the exec sessions of a node. The steps of a task have a share of their own, which grows with its cores, so that they can
  * use all of those and leave the node's sessions to others. Thread-safe.
  */
 final class ExecLimits {
-    private static final Set<String> STEP_PROGRAMS =
-            Set.of(StepProtocol.STEP_PROGRAM, StepProtocol.CONTROL_PROGRAM, StepProtocol.CONTAINER_PROGRAM);
-
     private enum Shared {
         COMMANDS,
         /** These are counted apart, so that a browser's connections keep no step from starting. */
@@ -24,11 +20,6 @@ final class ExecLimits {
 
     /** A key is a {@link Shared} limit, or the id of an allocation. */
     private final Map<Object, Integer> open = new HashMap<>();
-
-    static boolean isOfStep(ExecOrder order) {
-        return order.getStart().getCommandCount() > 0
-                && STEP_PROGRAMS.contains(order.getStart().getCommand(0));
-    }
 
     /**
      * Returns what to run at the session's end, or empty beyond the limits.
@@ -39,8 +30,11 @@ final class ExecLimits {
         if (order.getStart().getPort() != 0) {
             return take(Shared.CONNECTIONS, AgentLimits.withReserve(AgentLimits.FORWARDS_PER_NODE_MAX));
         }
-        return take(order.getAllocationId(), isOfStep(order) ? cores * AgentLimits.STEP_EXECS_PER_CORE_MAX : 0)
-                .or(() -> take(Shared.COMMANDS, AgentLimits.withReserve(AgentLimits.EXECS_PER_NODE_MAX)));
+        return StepProtocol.isOfStep(order.getStart())
+                ? take(
+                        order.getAllocationId(),
+                        AgentLimits.EXECS_PER_NODE_MAX + cores * AgentLimits.STEP_EXECS_PER_CORE_MAX)
+                : take(Shared.COMMANDS, AgentLimits.withReserve(AgentLimits.EXECS_PER_NODE_MAX));
     }
 
     private synchronized Optional<Runnable> take(Object key, int limit) {

@@ -34,7 +34,8 @@ class ExecLimitsTest {
     void aTaskThatTakesAllItCanKeepsNoStepOfAnotherFromStarting() {
         List<Runnable> greedy = open(100, "greedy", "surestate-step");
 
-        assertThat(greedy).hasSize(64 + 18);
+        assertThat(greedy).hasSize(16 + 64);
+        assertThat(open(100, "other", "sh")).hasSize(18);
         assertThat(open(1, "other", "surestate-step")).hasSize(1);
         greedy.get(0).run();
         assertThat(open(2, "greedy", "surestate-step")).hasSize(1);

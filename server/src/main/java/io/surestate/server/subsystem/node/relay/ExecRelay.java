@@ -142,12 +142,7 @@ public final class ExecRelay {
                 return;
             }
             node = allocation.node();
-            callers.add(
-                    id,
-                    this,
-                    principal,
-                    node,
-                    start.getPort() == 0 ? RelayedStreams.Kind.COMMAND : RelayedStreams.Kind.FORWARD);
+            callers.add(id, this, principal, node, RelayedStreams.Kind.of(start));
             ServerMessage order = ServerMessage.newBuilder()
                     .setExec(ExecOrder.newBuilder()
                             .setStreamId(id)

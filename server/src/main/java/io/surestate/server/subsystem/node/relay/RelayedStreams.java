@@ -1,7 +1,9 @@
 package io.surestate.server.subsystem.node.relay;
 
+import io.surestate.api.StepProtocol;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
 import io.surestate.server.error.Refused;
@@ -16,6 +18,8 @@ final class RelayedStreams<T> {
     /** An agent has a limit for each kind. The refusals have the codes and words of the agent's own. */
     enum Kind {
         COMMAND("commands in tasks of this node", AgentLimits.EXECS_PER_NODE_MAX, ErrorCode.ERROR_CODE_ILLEGAL_STATE),
+        /** Only the agent limits these, for each task. */
+        STEP("commands of steps on this node", Integer.MAX_VALUE / 2, ErrorCode.ERROR_CODE_ILLEGAL_STATE),
         FORWARD(
                 "forwarded connections to tasks of this node",
                 AgentLimits.FORWARDS_PER_NODE_MAX,
@@ -31,6 +35,13 @@ final class RelayedStreams<T> {
             this.what = what;
             this.perNode = perNode;
             this.code = code;
+        }
+
+        static Kind of(ExecStart start) {
+            if (start.getPort() != 0) {
+                return FORWARD;
+            }
+            return StepProtocol.isOfStep(start) ? STEP : COMMAND;
         }
     }
 
