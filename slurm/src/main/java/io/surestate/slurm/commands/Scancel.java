@@ -2,6 +2,7 @@ package io.surestate.slurm.commands;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
+import io.surestate.api.NameLists;
 import io.surestate.api.Signals;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -205,7 +206,7 @@ final class Scancel extends SlurmCommand {
                 || options.has("interactive")
                 || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))
                 || !cluster.mode().ignoresCancelOfUnknownJob()) {
-            throw JobSelection.invalidId(String.join(",", ids));
+            throw JobSelection.invalidId(NameLists.of(ids).replace(", ", ","));
         }
         ids.forEach(dialog::unknown);
     }

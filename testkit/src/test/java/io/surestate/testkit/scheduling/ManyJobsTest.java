@@ -155,6 +155,21 @@ class ManyJobsTest {
     }
 
     @Test
+    void aRangeMayNameElementsThatAreCancelledOrDoNotExist() {
+        String id = array("beyond", "0-49999");
+
+        inFewEntries("slurm scancel " + id + "_[100-49999]");
+        CommandOutput beyond = run("slurm scancel " + id + "_[50-99999]");
+
+        assertThat(beyond.code()).isEqualTo(1);
+        assertThat(beyond.err()).contains("Invalid job id specified: " + id + "_50000,", " and 49990 more");
+        assertThat(lines("slurm squeue -h -r -u beyond -o %K")).hasSize(50);
+        assertThat(lines("slurm sacct -nXP -j " + id + "_[47-52,70-74] -o JobID,State"))
+                .hasSize(11)
+                .contains(id + "_49|PENDING", id + "_50|CANCELLED", id + "_74|CANCELLED");
+    }
+
+    @Test
     void rangesOfElementsAreChangedInFewEntries() {
         String id = array("ranges", "0-99999");
 

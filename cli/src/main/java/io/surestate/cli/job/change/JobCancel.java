@@ -40,7 +40,9 @@ import picocli.CommandLine.Parameters;
         })
 public final class JobCancel extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
+    @Parameters(
+            paramLabel = "JOB",
+            description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
     private String job = "";
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the job's history.")
