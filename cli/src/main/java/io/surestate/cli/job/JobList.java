@@ -20,6 +20,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import io.surestate.command.input.SelectorOption;
+import io.surestate.command.input.Values;
 import io.surestate.command.job.JobPages;
 import io.surestate.command.job.LiveUsages;
 import io.surestate.command.output.Ages;
@@ -27,6 +28,8 @@ import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
+import io.surestate.manifest.hardware.HardwareException;
+import io.surestate.manifest.hardware.HostList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,17 +70,19 @@ public final class JobList extends ClusterCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only jobs whose names begin with this.")
     private String prefix = "";
 
-    @Option(names = "--owner", split = ",", paramLabel = "NAME", description = "Only jobs of these principals.")
+    @Option(names = "--owner", paramLabel = "NAME", description = "Only jobs of these principals, separated by commas.")
     private List<String> owners = List.of();
 
-    @Option(names = "--class", split = ",", paramLabel = "CLASS", description = "Only jobs in these partitions.")
+    @Option(
+            names = "--class",
+            paramLabel = "CLASS",
+            description = "Only jobs in these partitions, separated by commas.")
     private List<String> classes = List.of();
 
     @Option(
             names = "--node",
-            split = ",",
-            paramLabel = "NODE",
-            description = "Only jobs that have had a task on these nodes.")
+            paramLabel = "NODES",
+            description = "Only jobs that have had a task on these nodes, such as gpu[01-04],cpu7.")
     private List<String> nodes = List.of();
 
     @Option(
@@ -113,9 +119,10 @@ public final class JobList extends ClusterCommand {
                 JobFilter.newBuilder().setNamePrefix(prefix).addAllLabelSelector(selector.conditions());
         phases.forEach(phase -> filter.addPhases(phase(phase)));
         filter.setTenant(session.tenant())
-                .addAllOwners(owners)
-                .addAllPartitions(classes)
-                .addAllNodes(nodes);
+                .addAllOwners(names("--owner", owners))
+                .addAllPartitions(names("--class", classes))
+                .addAllNodes(
+                        nodes.stream().flatMap(list -> hosts(list).stream()).toList());
         if (!nodes.isEmpty() && watch.enabled()) {
             throw CliException.usage("--node: with --watch (expected: one of them)");
         }
@@ -134,6 +141,23 @@ public final class JobList extends ClusterCommand {
             printer.many("jobs", resources(list(session, filter.build(), all).jobs()), () -> "");
         }
         return ExitCode.DONE;
+    }
+
+    private static List<String> names(String option, List<String> lists) {
+        List<String> names =
+                lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
+        if (names.contains("")) {
+            throw Values.bad(option, String.join(",", lists), "names separated by commas");
+        }
+        return names;
+    }
+
+    private static List<String> hosts(String list) {
+        try {
+            return HostList.expand(list);
+        } catch (HardwareException malformed) {
+            throw Values.bad("--node", list, "names such as gpu[01-04],cpu7");
+        }
     }
 
     private void printIdle(Session session, JobFilter.Builder filter, Duration least, Printer printer) {

@@ -55,11 +55,19 @@ public final class Pages {
 
     /** Finds the start of a page, in a newer view if that of the token is gone. It suits lists whose items keep their keys. */
     public CompletableFuture<Start> startOrContinue(ReadOptions options, PageRequest page) {
-        return start(
-                options,
-                page,
-                revision -> reads.view(
-                        ReadOptions.newBuilder().setMinRevision(revision).build()));
+        return start(options, page, revision -> {
+            ReadOptions later =
+                    ReadOptions.newBuilder().setMinRevision(revision).build();
+            // A token of a revision that the cluster has not reached would otherwise wait for it, and blame the quorum.
+            return options.getStale()
+                    ? reads.view(later)
+                    : reads.linearizable().thenCompose(view -> {
+                        if (view.revision() < revision) {
+                            throw badToken(page.getToken());
+                        }
+                        return reads.view(later);
+                    });
+        });
     }
 
     private CompletableFuture<Start> start(

@@ -2,6 +2,7 @@ package io.surestate.slurm.job;
 
 import io.surestate.api.IndexSet;
 import io.surestate.api.JobNumbers;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobFilter;
@@ -65,7 +66,7 @@ public final class JobSelection {
         try {
             return text.isEmpty() ? IntStream.empty() : IndexSet.parse(text).stream();
         } catch (IllegalArgumentException malformed) {
-            throw Values.bad("indices", text, "such as 1-3,7");
+            throw Values.bad("indices", text, "at most " + JobLimits.ARRAY_ELEMENTS_MAX + ", such as 1-3,7");
         }
     }
 

@@ -13,10 +13,10 @@ import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ public final class HistoryIndex {
     private final BlockRanges allocations = new BlockRanges(HistoryRows.allocations());
 
     /** This has the lists of the jobs whose rows are in the current batch, and not yet in the store. */
-    private final Map<String, List<ByteString>> unwritten = new HashMap<>();
+    private final Map<String, List<ByteString>> unwritten = new TreeMap<>();
 
     private HistoryIndex(StateStore store) {
         this.store = store;

@@ -3,8 +3,10 @@ package io.surestate.statemachine.job;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.JobGates;
+import io.surestate.api.Names;
 import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.log.v1.CancelElements;
@@ -41,6 +43,11 @@ public final class CancelJobHandler {
     }
 
     private Outcome cancelElements(StateTransaction txn, Job array, IndexSet indices, CancelJob command) {
+        String all = array.getSpec().getArray().getIndices();
+        if (indices.stream().noneMatch(IndexSet.parse(all)::contains)) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_NOT_FOUND, "indices", indices.toString(), "some of " + Names.shown(all));
+        }
         IndexSet queued = IndexSet.of(JobArrays.queued(array).stream().filter(indices::contains));
         txn.state().elements(array).stream()
                 .map(JobEntry::job)

@@ -7,6 +7,7 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.StateView;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Tests whether any attempt of a job has had a task on one of some nodes. Without nodes, every job passes. It may read the store. */
@@ -16,7 +17,7 @@ final class NodeFilter implements Predicate<Job> {
 
     NodeFilter(StateView view, List<String> nodes) {
         this.view = view;
-        this.nodes = Set.copyOf(nodes);
+        this.nodes = new TreeSet<>(nodes);
     }
 
     @Override

@@ -285,6 +285,36 @@ class ManyJobsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"--owner ,", "--class a,,b", "--node n[3-1]", "--node ,"})
+    void aMalformedFilterListsNothing(String option) {
+        CommandOutput output = run("job list " + option);
+
+        assertThat(output.code()).isEqualTo(2);
+        assertThat(output.err()).contains(option.split(" ", -1)[0]);
+    }
+
+    @Test
+    void aRangeWithoutElementsIsRefused() {
+        String id = array("absent", "0-29");
+
+        assertThat(cancel("absent", List.of(id + "_[50-60]", id + "_[29-60]")).getResultsList())
+                .extracting(result -> result.getError().getMessage())
+                .containsExactly("indices: \"50-60\" (expected: some of \"0-29\")", "");
+    }
+
+    @Test
+    void aReversedWindowAndATokenOfAFutureRevisionAreRefused() {
+        String token = Base64.getUrlEncoder().encodeToString("999999999/L".getBytes(StandardCharsets.UTF_8));
+        JobFilter.Builder reversed = JobFilter.newBuilder().setStartMillis(9).setEndMillis(3);
+
+        assertThatThrownBy(
+                        () -> list(api, of("a").setPage(PageRequest.newBuilder().setToken(token))))
+                .hasMessageContaining("INVALID_ARGUMENT: page.token");
+        assertThatThrownBy(() -> list(api, ListJobsRequest.newBuilder().setFilter(reversed)))
+                .hasMessageContaining("INVALID_ARGUMENT: filter.startMillis");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {"X", "L17", "A0000000000000001-000000", "F0000000000000000-000000", "L7fffffffffffffff-ffffff"})
     void aForgedPageTokenIsRefused(String key) {

@@ -4,6 +4,7 @@ import io.surestate.api.ElementName;
 import io.surestate.api.ElementRange;
 import io.surestate.api.ErrorCodes;
 import io.surestate.api.IndexSet;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobRequest;
@@ -92,7 +93,8 @@ public final class JobCancel extends ClusterCommand {
         try {
             indices = IndexSet.parse(range.indices());
         } catch (IllegalArgumentException malformed) {
-            throw CliException.usage(job + " (expected: indices such as [1-3,7])");
+            throw CliException.usage(
+                    job + " (expected: indices such as [1-3,7], at most " + JobLimits.ARRAY_ELEMENTS_MAX + ")");
         }
         JobReader reader = new JobReader(context, session);
         Job whole = reader.get(range.array()).getJob();

@@ -57,7 +57,11 @@ record JobListing(ApiContext api, JobWaits waits) {
                         Problems.range("values of filter." + name, values.size(), 0, ApiLimits.FILTER_VALUES_MAX));
         Problems.range("values of variables", request.getVariablesCount(), 0, ApiLimits.SUMMARY_VARIABLES_MAX);
         Problems.range("filter.endMillis", filter.getEndMillis(), 0, Long.MAX_VALUE);
-        Problems.range("filter.startMillis", filter.getStartMillis(), 0, Long.MAX_VALUE);
+        Problems.range(
+                "filter.startMillis",
+                filter.getStartMillis(),
+                0,
+                filter.getEndMillis() == 0 ? Long.MAX_VALUE : filter.getEndMillis());
         return request.toBuilder()
                 .setFilter(filter.toBuilder().setTenant(Authorizer.queueFilter(filter.getTenant())))
                 .build();
