@@ -18,6 +18,10 @@ public final class JobFilters {
 
     public static final String PARTITION_VARIABLE = "SLURM_JOB_PARTITION";
 
+    /** Lists of jobs show these variables, so a job's record keeps them. */
+    public static final List<String> LISTED_VARIABLES =
+            List.of(PARTITION_VARIABLE, SubmitterIds.VARIABLE, "SLURM_HET_SIZE", "SLURM_JOB_NAME");
+
     private JobFilters() {}
 
     /** Returns the test for all fields but {@code nodes}, which needs the job's tasks. The label selector must be valid. */

@@ -128,6 +128,10 @@ public final class ServerAssembly implements AutoCloseable {
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         RemoteJobs remote = new RemoteJobs(regions);
         QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), remote, prediction::classify);
+        WebhookSubsystem webhooks = new WebhookSubsystem(
+                server,
+                new Destinations(config.webhooks(), Optional.ofNullable(config.mail())),
+                core::addApplyListener);
         StallSubsystem stalls = new StallSubsystem(server, core.agents().telemetry());
         PowerSubsystem power = new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits());
         subsystems = List.of(
@@ -138,13 +142,10 @@ public final class ServerAssembly implements AutoCloseable {
                 nodes,
                 new AttestationSubsystem(server, core.agents()),
                 new StagingSubsystem(server, nodes.outputs(), config.dataDir().resolve("uploads")),
-                new WebhookSubsystem(
-                        server,
-                        new Destinations(config.webhooks(), Optional.ofNullable(config.mail())),
-                        core::addApplyListener),
+                webhooks,
                 new LedgerSubsystem(server),
                 stalls,
-                new UsageSubsystem(server, core.agents().telemetry(), stalls::annotate),
+                new UsageSubsystem(server, core.agents().telemetry(), stalls::annotate, webhooks::send),
                 power,
                 new ServiceSubsystem(
                         server,

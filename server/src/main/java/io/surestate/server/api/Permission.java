@@ -21,7 +21,7 @@ public enum Permission {
     IDENTITY("admin operator scheduler user member viewer agent server metrics", "Access/WhoAmI"),
     READ("admin operator scheduler user member viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
-            Accounting/GetLosses
+            Accounting/ListUsageSums Accounting/GetLosses Accounting/GetHistoryReach
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob Sizes/GetJobSizes
@@ -53,7 +53,7 @@ public enum Permission {
             Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
     /** Each kind needs a further permission: a service that of jobs, and any other {@link #OPERATE}. */
     RESOURCES("admin operator user member", "Configuration/ApplyResources Configuration/DeleteResources"),
-    DIAGNOSTICS("admin operator server", "Diagnostics/GetDiagnostics"),
+    DIAGNOSTICS("admin operator server", "Diagnostics/GetDiagnostics Accounting/ListFailingNodes"),
     TOKENS("admin", "Access/CreateToken Access/ListTokens Access/RevokeToken"),
     AUDIT("admin server", "Access/ListAuditRecords"),
     BACKUP("admin server", "Backups/CreateBackup"),

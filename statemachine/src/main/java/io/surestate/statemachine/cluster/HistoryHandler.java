@@ -4,16 +4,21 @@ import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.HistoryLimits;
+import io.surestate.api.v1.HistoryMarks;
 import io.surestate.log.v1.CountHistory;
 import io.surestate.log.v1.DeleteHistory;
 import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.PutUsageSums;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.Ids;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
-/** Sets history retention limits, and deletes the rows that the leader found beyond them. */
+/** Sets history retention limits, stores the sums that the leader has made, and deletes what it found beyond the limits. */
 public final class HistoryHandler {
     public Outcome setLimits(StateTransaction txn, HistoryLimits limits) {
         if (!txn.hasLevel(FeatureLevels.HISTORY_LIMITS)) {
@@ -60,9 +65,62 @@ public final class HistoryHandler {
             return stale("requeues", command.getRequeuesBefore(), meta.getHistoryRequeues());
         }
         txn.add(new Change.HistoryDeleted(command.getRowsList(), command.getBytes()));
-        txn.add(new Change.MetaPut(meta.toBuilder()
-                .setHistoryDeletions(meta.getHistoryDeletions() + 1)
+        ClusterMeta.Builder next = meta.toBuilder();
+        if (txn.hasLevel(FeatureLevels.USAGE_SUMS)) {
+            command.getTrimmedJobsList().forEach(row -> txn.add(new Change.JobTrimmed(row)));
+            mark(next.getHistoryMarksBuilder(), command, txn);
+        }
+        txn.add(new Change.MetaPut(next.setHistoryDeletions(meta.getHistoryDeletions() + 1)
                 .setFinishedJobs(meta.getFinishedJobs() - command.getJobs())
+                .build()));
+        return Outcomes.accepted();
+    }
+
+    /** A record that a wrong clock has dated in the future does not move a mark beyond the present. */
+    private static void mark(HistoryMarks.Builder marks, DeleteHistory command, StateTransaction txn) {
+        long ended = Math.min(txn.timestampMillis(), command.getEndedMillis());
+        if (!command.getTrimmed().isEmpty()) {
+            marks.setTrimmed(command.getTrimmed()).setTrimmedMillis(Math.max(marks.getTrimmedMillis(), ended));
+        } else if (command.getLastId().isEmpty()) {
+            // The command was made before the level was raised.
+            marks.mergeFrom(firstMarks(txn));
+        } else {
+            marks.setPurgedMillis(Math.max(marks.getPurgedMillis(), ended))
+                    .setPurgedId(Collections.max(List.of(marks.getPurgedId(), command.getLastId())));
+        }
+    }
+
+    /** Returns the marks of a cluster that has deleted history without summing it. */
+    static HistoryMarks firstMarks(StateTransaction txn) {
+        HistoryLimits limits = txn.state().meta().getHistoryLimits();
+        // A size limit deletes in the order of submission, so a job that has only just ended may be gone.
+        long purged = Math.max(1, txn.timestampMillis() - (limits.getBytes() == 0 ? limits.getAgeMillis() : 0));
+        return HistoryMarks.newBuilder()
+                .setSumsFromMillis(purged)
+                .setPurgedMillis(purged)
+                .setPurgedId(Ids.last(txn.index()))
+                .build();
+    }
+
+    public Outcome putSums(StateTransaction txn, PutUsageSums command) {
+        ClusterMeta meta = txn.state().meta();
+        HistoryMarks marks = meta.getHistoryMarks();
+        if (!txn.hasLevel(FeatureLevels.USAGE_SUMS)) {
+            return Outcomes.needsLevel(meta, FeatureLevels.USAGE_SUMS);
+        }
+        if (!command.getSummedBefore().equals(marks.getSummed())) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE, "sums up to", command.getSummedBefore(), marks.getSummed());
+        }
+        if (command.getCapacitySummedMillisBefore() != marks.getCapacitySummedMillis()) {
+            return stale(
+                    "sums of capacity up to", command.getCapacitySummedMillisBefore(), marks.getCapacitySummedMillis());
+        }
+        command.getDaysList().forEach(day -> txn.add(new Change.UsageSummed(day)));
+        txn.add(new Change.MetaPut(meta.toBuilder()
+                .setHistoryMarks(marks.toBuilder()
+                        .setSummed(command.getSummed())
+                        .setCapacitySummedMillis(command.getCapacitySummedMillis()))
                 .build()));
         return Outcomes.accepted();
     }

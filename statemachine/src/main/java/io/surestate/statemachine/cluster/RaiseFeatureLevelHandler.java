@@ -19,6 +19,11 @@ public final class RaiseFeatureLevelHandler {
         if (command.getLevel() >= FeatureLevels.HISTORY_LIMITS && !txn.hasLevel(FeatureLevels.HISTORY_LIMITS)) {
             raised.setHistoryUncountedBefore(txn.index());
         }
+        if (command.getLevel() >= FeatureLevels.USAGE_SUMS
+                && !txn.hasLevel(FeatureLevels.USAGE_SUMS)
+                && meta.getHistoryDeletions() > 0) {
+            raised.setHistoryMarks(HistoryHandler.firstMarks(txn));
+        }
         txn.add(new Change.MetaPut(raised.build()));
         return Outcomes.meta(raised.build());
     }

@@ -203,6 +203,12 @@ public final class FeatureLevels {
     /** One command cancels or updates several jobs. */
     public static final int BULK_CHANGES = 11;
 
+    /** History has sums of usage and loses details before records. Allocations record cluster time, and capacity includes cores. */
+    public static final int USAGE_SUMS = 11;
+
+    /** A webhook can ask for the warning of an idle policy. */
+    public static final int IDLE_NOTIFICATIONS = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

@@ -112,7 +112,7 @@ public final class StateTransaction {
     }
 
     public Allocation put(Allocation.Builder allocation) {
-        Allocation done = allocation.setRevision(index()).build();
+        Allocation done = stamped(allocation);
         add(new Change.AllocationPut(done));
         return done;
     }
@@ -130,12 +130,17 @@ public final class StateTransaction {
 
     /** Removes an allocation from the ledger and frees its resources. */
     public void release(Allocation allocation, String reason) {
-        add(new Change.AllocationRemoved(allocation.toBuilder()
+        add(new Change.AllocationRemoved(stamped(allocation.toBuilder()
                 .setState(AllocationState.ALLOCATION_STATE_RELEASED)
                 .setReason(reason)
-                .setChangedMillis(wallMillis())
-                .setRevision(index())
-                .build()));
+                .setChangedMillis(wallMillis()))));
+    }
+
+    private Allocation stamped(Allocation.Builder allocation) {
+        if (hasLevel(FeatureLevels.USAGE_SUMS) && allocation.getChangedMillis() == wallMillis()) {
+            allocation.setChangedClusterMillis(timeMillis());
+        }
+        return allocation.setRevision(index()).build();
     }
 
     /** Starts a nested transaction; {@link #take} commits it. */

@@ -2,6 +2,7 @@ package io.surestate.statemachine.history;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.row.HistoryRows;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the indexes of history: a list of finished jobs for each {@link JobTerm}, and the {@link BlockRanges} of jobs and
+ * Maintains the indexes of history: a list of finished jobs for each {@link JobTerm}, lists of jobs and allocations in the order of their ends, and the {@link BlockRanges} of jobs and
  * allocations. They are derived data. No digest covers them, and they are built anew if a server without them has written the store
  * last. Only the apply thread calls its public methods.
  */
@@ -66,9 +67,9 @@ public final class HistoryIndex {
                 }
                 unwritten.put(finished.job().getUid(), add(finished.job(), finished.tasks(), batch));
             } else if (change instanceof Change.AllocationPut put) {
-                add(put.allocation());
+                add(put.allocation(), batch);
             } else if (change instanceof Change.AllocationRemoved removed) {
-                add(removed.allocation());
+                add(removed.allocation(), batch);
             } else if (change instanceof Change.HistoryDeleted deleted) {
                 deleted.rows().forEach(key -> delete(key, batch));
             }
@@ -103,8 +104,9 @@ public final class HistoryIndex {
                         .distinct()
                         .map(node -> new JobTerm(JobTerm.Field.NODE, node))
                         .filter(JobTerm::isIndexed);
-        List<ByteString> lists = Stream.concat(JobTerm.of(job).stream(), nodes)
-                .map(IndexRows::list)
+        ByteString endedWith = IndexRows.entry(IndexRows.endedJobs(), IndexRows.position(job.getRevision(), ""));
+        List<ByteString> lists = Stream.concat(
+                        Stream.concat(JobTerm.of(job).stream(), nodes).map(IndexRows::list), Stream.of(endedWith))
                 .toList();
         Period period = new Period(job.getCreatedMillis(), job.getStatus().getFinishedMillis());
         ByteString times = period.bytes();
@@ -114,12 +116,21 @@ public final class HistoryIndex {
         return lists;
     }
 
-    private void add(Allocation change) {
+    private static ByteString released(long revision, String id) {
+        return IndexRows.entry(IndexRows.releasedAllocations(), IndexRows.position(revision, id));
+    }
+
+    private void add(Allocation change, StoreBatch batch) {
+        if (change.hasTask() && change.getState() == AllocationState.ALLOCATION_STATE_RELEASED) {
+            batch.put(Family.INDEX, released(change.getRevision(), change.getId()), ByteString.EMPTY);
+        }
         allocations.add(change.getId(), new Period(change.getChangedMillis(), change.getChangedMillis()));
     }
 
     private void delete(ByteString key, StoreBatch batch) {
         HistoryRows.idIn(HistoryRows.jobs(), key).ifPresent(uid -> remove(uid, batch));
+        HistoryRows.idIn(HistoryRows.allocations(), key)
+                .ifPresent(id -> batch.delete(Family.INDEX, released(HistoryRows.revisionOfAllocation(key), id)));
         jobs.deleted(key);
         allocations.deleted(key);
     }
@@ -144,10 +155,10 @@ public final class HistoryIndex {
             Job job = StoredHistory.parse(Job.parser(), row.getValue());
             add(job, firstTasks(job), batch);
         });
-        store.scan(Family.HISTORY, HistoryRows.allocations(), ByteString.EMPTY, (key, value) -> {
-            add(StoredHistory.parse(Allocation.parser(), value));
-            return true;
-        });
+        forEachRow(
+                Family.HISTORY,
+                HistoryRows.allocations(),
+                (row, batch) -> add(StoredHistory.parse(Allocation.parser(), row.getValue()), batch));
     }
 
     private List<Task> firstTasks(Job job) {

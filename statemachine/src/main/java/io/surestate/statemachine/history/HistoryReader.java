@@ -66,6 +66,9 @@ public interface HistoryReader {
     /** Visits the changes of capacity, the newest first, while the visitor returns true. */
     void visitCapacityChanges(Predicate<CapacityChange> visitor);
 
+    /** Returns the sums of usage. */
+    StoredSums sums();
+
     /** The same history in units that are deleted whole. */
     HistoryRecords records();
 

@@ -13,6 +13,8 @@ import java.util.List;
  * @param rows keys of its rows
  * @param bytes their share of the history's size
  * @param whole these are all its rows; otherwise the first, and what is left is a record again
+ * @param lastRelease is the greatest position of its released allocations of tasks, or empty
+ * @param names are the uids and {@link #name names} of a job and of its array
  */
 public record HistoryRecord(
         String id,
@@ -21,8 +23,16 @@ public record HistoryRecord(
         long endedMillis,
         List<ByteString> rows,
         long bytes,
-        boolean whole) {
+        boolean whole,
+        String lastRelease,
+        List<String> names) {
     public HistoryRecord {
         rows = List.copyOf(rows);
+        names = List.copyOf(names);
+    }
+
+    /** Qualifies the name of a job. */
+    public static String name(String tenant, String name) {
+        return tenant + "/" + name;
     }
 }

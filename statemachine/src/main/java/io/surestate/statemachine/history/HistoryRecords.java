@@ -4,14 +4,18 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.CapacityChange;
 import io.surestate.api.v1.Job;
+import io.surestate.log.v1.TrimmedJob;
 import io.surestate.statemachine.row.CorruptStateException;
 import io.surestate.statemachine.row.HistoryRows;
+import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Reads history for its deletion, oldest first. As {@link HistoryReader}, never on the apply thread. */
@@ -58,15 +62,45 @@ public final class HistoryRecords {
         return new Page(records, heads.size() < JOBS_READ ? "" : heads.get(JOBS_READ - 1).uid);
     }
 
+    /** Returns the {@link IndexRows#position positions} of the jobs that finished after one, in order. */
+    public List<String> endedAfter(String position, int limit) {
+        return StoredSums.positionsAfter(store, IndexRows.endedJobs(), position, revision, limit);
+    }
+
+    /** Returns the row of a job that has finished and was not requeued. */
+    public Optional<TrimmedJob> row(String uid) {
+        return store.get(Family.HISTORY, HistoryRows.job(uid))
+                .filter(value -> HistoryRows.revision(value) <= revision && !isLive.test(uid))
+                .map(value -> TrimmedJob.newBuilder()
+                        .setRevision(HistoryRows.revision(value))
+                        .setJob(job(value))
+                        .build());
+    }
+
+    /** Returns the size of the rows of a finished job, up to so many of them. */
+    public long bytesOf(Job job, int rowsMax) {
+        return record(Head.of(job), rowsMax).bytes();
+    }
+
     /** A job without its spec, which may be large. */
-    private record Head(String uid, String tenant, String name, long createdMillis, long finishedMillis) {
+    private record Head(
+            String uid, String tenant, String name, long createdMillis, long finishedMillis, ArrayElement element) {
         static Head of(Job job) {
             return new Head(
                     job.getUid(),
                     job.getTenant(),
                     job.getName(),
                     job.getCreatedMillis(),
-                    job.getStatus().getFinishedMillis());
+                    job.getStatus().getFinishedMillis(),
+                    job.getElement());
+        }
+
+        List<String> names() {
+            return List.of(
+                    uid,
+                    HistoryRecord.name(tenant, name),
+                    element.getArrayUid(),
+                    HistoryRecord.name(tenant, element.getArrayName()));
         }
     }
 
@@ -89,7 +123,15 @@ public final class HistoryRecords {
             rows.scan(HistoryRows.job(job.uid));
         }
         return new HistoryRecord(
-                job.uid, true, job.createdMillis, over ? job.finishedMillis : 0, rows.keys, rows.bytes, whole);
+                job.uid,
+                true,
+                job.createdMillis,
+                over ? job.finishedMillis : 0,
+                rows.keys,
+                rows.bytes,
+                whole,
+                rows.lastRelease,
+                job.names());
     }
 
     private List<String> allocationsOf(String job, int limit) {
@@ -146,7 +188,9 @@ public final class HistoryRecords {
                 isOver(last) ? last.getChangedMillis() : 0,
                 rows.keys,
                 rows.bytes,
-                true);
+                true,
+                "",
+                List.of());
     }
 
     /** Changes of capacity, the oldest first, with a greater id than the given one; empty = from the first on. */
@@ -164,7 +208,9 @@ public final class HistoryRecords {
                         time,
                         List.of(key),
                         HistoryRows.content(value).size(),
-                        true));
+                        true,
+                        "",
+                        List.of()));
             }
             return records.size() < rowsMax;
         });
@@ -192,6 +238,7 @@ public final class HistoryRecords {
         private final List<ByteString> keys = new ArrayList<>();
         private final int max;
         private long bytes;
+        private String lastRelease = "";
 
         Rows(int max) {
             this.max = max;
@@ -226,6 +273,8 @@ public final class HistoryRecords {
                 return true;
             });
             add(HistoryRows.allocationOfNode(last[0].getNode(), id), 0);
+            String release = isOver(last[0]) && last[0].hasTask() ? IndexRows.position(last[0].getRevision(), id) : "";
+            lastRelease = release.compareTo(lastRelease) > 0 ? release : lastRelease;
             return last[0];
         }
     }

@@ -212,6 +212,11 @@ public record StoredHistory(StateStore store, HistoryIndex indexes, long revisio
     }
 
     @Override
+    public StoredSums sums() {
+        return new StoredSums(store, revision);
+    }
+
+    @Override
     public HistoryRecords records() {
         return new HistoryRecords(store, revision, isLive);
     }

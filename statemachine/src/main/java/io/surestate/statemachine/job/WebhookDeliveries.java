@@ -29,13 +29,7 @@ public final class WebhookDeliveries {
         for (Notification notification : notifications) {
             // A URL that is listed twice is called once.
             String prefix = job.getUid() + "-" + urls.indexOf(notification.getUrl());
-            WebhookDelivery.Builder call = WebhookDelivery.newBuilder()
-                    .setUrl(notification.getUrl())
-                    .setTenant(job.getTenant())
-                    .setJob(job.getName())
-                    .setJobUid(job.getUid())
-                    .setOwner(job.getPrincipal())
-                    .setReason(status.getReason());
+            WebhookDelivery.Builder call = call(job, notification.getUrl()).setReason(status.getReason());
             if (status.getStartedMillis() != 0 && notification.getEventsList().contains(NotifyOn.NOTIFY_ON_START)) {
                 call.setName(prefix + "-begin").setEvent("STARTED").setTimeMillis(status.getStartedMillis());
                 all.put(call.getName(), call.build());
@@ -61,6 +55,33 @@ public final class WebhookDeliveries {
             }
         }
         return all;
+    }
+
+    /** Returns the calls for the warning of an idle policy. A program gets no event that it has not asked for, but a person does. */
+    public static List<WebhookDelivery> ofIdleWarning(Job job, String warning, long timeMillis) {
+        List<String> urls = job.getSpec().getNotifyList().stream()
+                .filter(target -> target.getUrl().startsWith("mailto:")
+                        || target.getEventsList().contains(NotifyOn.NOTIFY_ON_IDLE))
+                .map(Notification::getUrl)
+                .distinct()
+                .toList();
+        return urls.stream()
+                .map(url -> call(job, url)
+                        .setName(job.getUid() + "-" + urls.indexOf(url) + "-idle-" + timeMillis)
+                        .setEvent("IDLE")
+                        .setReason(warning)
+                        .setTimeMillis(timeMillis)
+                        .build())
+                .toList();
+    }
+
+    private static WebhookDelivery.Builder call(Job job, String url) {
+        return WebhookDelivery.newBuilder()
+                .setUrl(url)
+                .setTenant(job.getTenant())
+                .setJob(job.getName())
+                .setJobUid(job.getUid())
+                .setOwner(job.getPrincipal());
     }
 
     private static boolean asksForEnd(Notification notification, JobPhase phase) {

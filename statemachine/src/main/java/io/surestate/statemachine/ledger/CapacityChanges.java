@@ -88,24 +88,30 @@ public final class CapacityChanges {
         }
     }
 
-    /** None for a node that is unknown, only planned, or has no devices. */
+    /** A node that is unknown or only planned has none. Below {@link FeatureLevels#USAGE_SUMS}, only devices count. */
     public static NodeCapacity capacityOf(ClusterState state, String node) {
-        Predicate<DeviceCondition> heeded =
-                FeatureLevels.deviceConditions(state.meta().getFeatureLevel());
+        int level = state.meta().getFeatureLevel();
         return state.node(node)
                 .filter(entry -> entry.registered() || entry.node().getStatus().hasPoolMember())
-                .filter(entry -> entry.capacity().devices().totalMilli() > 0)
-                .map(entry -> NodeCapacity.newBuilder()
-                        .setDevicesMilli(entry.capacity().devices().totalMilli())
-                        .setUsableMilli(
-                                entry.schedulable()
-                                                && entry.deviceConditions().stream()
-                                                        .noneMatch(heeded)
-                                        ? entry.usableDevices().totalMilli()
-                                        : 0)
-                        .setOff(isOff(entry.node().getStatus()))
-                        .build())
+                .filter(entry -> level >= FeatureLevels.USAGE_SUMS
+                        || entry.capacity().devices().totalMilli() > 0)
+                .map(entry -> capacityOf(entry, level))
                 .orElse(NodeCapacity.getDefaultInstance());
+    }
+
+    private static NodeCapacity capacityOf(NodeEntry entry, int level) {
+        Predicate<DeviceCondition> heeded = FeatureLevels.deviceConditions(level);
+        boolean hasUsableDevices =
+                entry.schedulable() && entry.deviceConditions().stream().noneMatch(heeded);
+        long cores =
+                level >= FeatureLevels.USAGE_SUMS ? entry.capacity().cores().totalMilli() : 0;
+        return NodeCapacity.newBuilder()
+                .setDevicesMilli(entry.capacity().devices().totalMilli())
+                .setUsableMilli(hasUsableDevices ? entry.usableDevices().totalMilli() : 0)
+                .setCpuMilli(cores)
+                .setUsableCpuMilli(entry.schedulable() ? cores : 0)
+                .setOff(isOff(entry.node().getStatus()))
+                .build();
     }
 
     private static boolean isOff(NodeStatus status) {

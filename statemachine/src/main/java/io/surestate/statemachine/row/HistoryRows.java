@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import io.surestate.api.v1.UsageKey;
+import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.state.Ids;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +25,8 @@ public final class HistoryRows {
     private static final int ALLOCATION_OF_NODE = 6;
     private static final int ALLOCATION_OF_JOB = 7;
     private static final int CAPACITY = 8;
+    private static final int USAGE_TOTAL = 9;
+    private static final int USAGE_HALF_HOURS = 10;
 
     private HistoryRows() {}
 
@@ -107,6 +111,38 @@ public final class HistoryRows {
     public static String idOfCapacityChange(ByteString key) {
         String text = key.substring(capacityChanges().size()).toStringUtf8();
         return text.substring(0, text.indexOf('\0'));
+    }
+
+    /** Returns the prefix of the sums of usage, with their half hours or as totals. Those of earlier days come first. */
+    public static ByteString usageDays(boolean halfHours) {
+        return usageTable(halfHours).done();
+    }
+
+    public static ByteString usageDays(int day, boolean halfHours) {
+        return usageTable(halfHours).number(day).done();
+    }
+
+    public static ByteString usageDay(UsageDay day, boolean halfHours) {
+        UsageKey key = day.getKey();
+        return usageTable(halfHours)
+                .number(day.getDay())
+                .number(day.getAccountValue())
+                .text(key.getTenant())
+                .text(key.getUser())
+                .text(key.getJobClass())
+                .text(key.getModel())
+                .done();
+    }
+
+    private static KeyWriter usageTable(boolean halfHours) {
+        return new KeyWriter(halfHours ? USAGE_HALF_HOURS : USAGE_TOTAL);
+    }
+
+    /** Returns the revision in the key of a change of an allocation. */
+    public static long revisionOfAllocation(ByteString key) {
+        return key.substring(key.size() - Long.BYTES - Integer.BYTES)
+                .asReadOnlyByteBuffer()
+                .getLong();
     }
 
     /** Prefixes of the primary history rows; the others are indexes. */

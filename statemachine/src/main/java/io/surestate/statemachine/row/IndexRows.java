@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.surestate.statemachine.state.JobTerm;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Encodes the keys and values of the indexes of history. */
@@ -11,10 +12,12 @@ public final class IndexRows {
     /** This row says which revision the indexes have reached, and in which version of their format. */
     public static final ByteString REACHED = new KeyWriter(0).done();
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int JOB = 1;
     private static final int TERM = 2;
     private static final int BLOCK = 3;
+    private static final int ENDED = 4;
+    private static final int RELEASED = 5;
     private static final int PERIOD_BYTES = 2 * Long.BYTES;
 
     private IndexRows() {}
@@ -61,6 +64,25 @@ public final class IndexRows {
                 .number(term.field().code())
                 .text(term.value())
                 .done();
+    }
+
+    /** Returns the prefix of the list of finished jobs by their {@link #position}. */
+    public static ByteString endedJobs() {
+        return new KeyWriter(ENDED).done();
+    }
+
+    /** Returns the prefix of the list of the released allocations of tasks by their {@link #position}. Its values are empty. */
+    public static ByteString releasedAllocations() {
+        return new KeyWriter(RELEASED).done();
+    }
+
+    /** Returns a text that sorts jobs or allocations by the revision at which they ended. */
+    public static String position(long revision, String id) {
+        return HexFormat.of().toHexDigits(revision) + "/" + id;
+    }
+
+    public static String idAt(String position) {
+        return position.substring(position.indexOf('/') + 1);
     }
 
     /** Returns the key of a job in a list. Its value starts with the job's {@link Period}. */

@@ -6,6 +6,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Task;
+import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Ids;
@@ -56,6 +57,23 @@ final class TouchedRows implements Change.Visitor<Integer> {
     /** Keys of history rows that are deleted. */
     List<ByteString> deletedHistory() {
         return Collections.unmodifiableList(deletedHistory);
+    }
+
+    @Override
+    public Integer jobTrimmed(Change.JobTrimmed change) {
+        Job job = change.row().getJob();
+        history.put(HistoryRows.job(job.getUid()), encoder(change.row().getRevision(), job));
+        return 1;
+    }
+
+    @Override
+    public Integer usageSummed(Change.UsageSummed change) {
+        UsageDay day = change.day();
+        history.put(HistoryRows.usageDay(day, true), encoder(revision, day));
+        history.put(
+                HistoryRows.usageDay(day, false),
+                encoder(revision, day.toBuilder().clearHalfHours().build()));
+        return 1;
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
+import io.surestate.log.v1.TrimmedJob;
+import io.surestate.log.v1.UsageDay;
 import java.util.List;
 
 /** A single state mutation. State, rows, digest and watch events all derive from the same list of changes. */
@@ -54,6 +56,10 @@ public sealed interface Change {
         R capacity(CapacityChanged change);
 
         R historyDeleted(HistoryDeleted change);
+
+        R jobTrimmed(JobTrimmed change);
+
+        R usageSummed(UsageSummed change);
     }
 
     <R> R accept(Visitor<R> visitor);
@@ -178,6 +184,22 @@ public sealed interface Change {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.historyDeleted(this);
+        }
+    }
+
+    /** The row of a finished job is replaced by one without details. A {@link HistoryDeleted} has what that frees. */
+    record JobTrimmed(TrimmedJob row) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.jobTrimmed(this);
+        }
+    }
+
+    /** The sums of a day are new or changed. They do not count towards the history's size. */
+    record UsageSummed(UsageDay day) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.usageSummed(this);
         }
     }
 

@@ -46,6 +46,16 @@ public final class HistoryBytes implements Change.Visitor<Long> {
     }
 
     @Override
+    public Long jobTrimmed(Change.JobTrimmed change) {
+        return 0L;
+    }
+
+    @Override
+    public Long usageSummed(Change.UsageSummed change) {
+        return 0L;
+    }
+
+    @Override
     public Long capacity(Change.CapacityChanged change) {
         return size(change.row());
     }

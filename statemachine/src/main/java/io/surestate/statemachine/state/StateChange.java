@@ -118,6 +118,16 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     }
 
     @Override
+    public ClusterState jobTrimmed(Change.JobTrimmed change) {
+        return state;
+    }
+
+    @Override
+    public ClusterState usageSummed(Change.UsageSummed change) {
+        return state;
+    }
+
+    @Override
     public ClusterState capacity(Change.CapacityChanged change) {
         return state;
     }

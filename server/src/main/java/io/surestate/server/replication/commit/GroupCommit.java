@@ -180,6 +180,7 @@ public final class GroupCommit {
                     TICK,
                     DELETE_HISTORY,
                     COUNT_HISTORY,
+                    PUT_USAGE_SUMS,
                     RELEASE_HOLD,
                     RELEASE_ALLOCATIONS,
                     FENCE_NODE,

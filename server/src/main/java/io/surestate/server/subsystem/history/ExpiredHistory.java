@@ -5,8 +5,11 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.log.v1.DeleteHistory;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.cluster.WallOffset;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryRecord;
 import io.surestate.statemachine.history.HistoryRecords;
+import io.surestate.statemachine.row.HistoryRows;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.Comparator;
 import java.util.List;
 
@@ -43,11 +46,13 @@ final class ExpiredHistory {
                 .filter(record -> record.id().compareTo(end) <= 0)
                 .sorted(Comparator.comparing(HistoryRecord::id))
                 .toList();
-        return choose(view.state().meta(), nowMillis, after, inOrder, end);
+        return choose(view.state(), nowMillis, after, inOrder, end);
     }
 
     private static Found choose(
-            ClusterMeta meta, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
+            ClusterState state, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
+        ClusterMeta meta = state.meta();
+        NeededJobs needed = new NeededJobs(state);
         long age = meta.getHistoryLimits().getAgeMillis();
         long endedBefore = age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
         long most = meta.getHistoryLimits().getBytes();
@@ -59,11 +64,16 @@ final class ExpiredHistory {
         for (HistoryRecord record : inOrder) {
             // A record that a wrong clock dated in the future says nothing about those after it.
             boolean misdated = age != 0 && record.createdMillis() > nowMillis + meta.getWallOffsetMillis();
-            if (excess <= 0 && record.createdMillis() >= endedBefore && !misdated) {
+            if ((excess <= 0 && record.createdMillis() >= endedBefore && !misdated) || isUnsummed(meta, record)) {
                 return new Found(command.build(), false, reached);
             }
-            if (record.endedMillis() != 0 && (excess > 0 || record.endedMillis() < endedBefore)) {
+            if (record.endedMillis() != 0
+                    && (excess > 0 || record.endedMillis() < endedBefore)
+                    && !needed.contains(record)
+                    && !isUnsummedCapacity(meta, record)) {
                 command.addAllRows(record.rows())
+                        .setLastId(record.id())
+                        .setEndedMillis(Math.max(command.getEndedMillis(), record.endedMillis()))
                         .setBytes(command.getBytes() + record.bytes())
                         .setJobs(command.getJobs() + (record.isJob() && record.whole() ? 1 : 0));
                 excess -= record.bytes();
@@ -77,5 +87,17 @@ final class ExpiredHistory {
             }
         }
         return new Found(command.build(), !end.equals(END), end);
+    }
+
+    /** Deletion waits for the sums, so that it does not take newer records instead. */
+    private static boolean isUnsummed(ClusterMeta meta, HistoryRecord record) {
+        return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
+                && record.lastRelease().compareTo(meta.getHistoryMarks().getSummed()) > 0;
+    }
+
+    private static boolean isUnsummedCapacity(ClusterMeta meta, HistoryRecord record) {
+        return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
+                && record.rows().stream().anyMatch(key -> key.startsWith(HistoryRows.capacityChanges()))
+                && record.endedMillis() >= meta.getHistoryMarks().getCapacitySummedMillis();
     }
 }

@@ -10,6 +10,7 @@ import io.surestate.server.controller.Proposals;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.history.ExpiredHistory.Found;
+import io.surestate.server.subsystem.sums.UsageSummation;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes history beyond the cluster's limits, through the log. One reading or proposal at a time. */
+/** Takes turns between adding history to the sums of usage and deleting what is beyond the cluster's limits, through the log. It has one reading or proposal at a time. */
 public final class HistoryRetention implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -34,6 +35,8 @@ public final class HistoryRetention implements Controller {
     private long pausedNanos;
     private String reached = "";
     private boolean more;
+    private boolean sumsAreNext;
+    private boolean sumsAreBehind;
 
     /** @param reader runs what reads the store, which may wait for a disk */
     public HistoryRetention(ControllerContext at, Executor reader) {
@@ -49,6 +52,8 @@ public final class HistoryRetention implements Controller {
         busy = false;
         reached = "";
         more = true;
+        sumsAreNext = true;
+        sumsAreBehind = false;
         pausedNanos = nanos.getAsLong() - PAUSE_NANOS;
     }
 
@@ -61,13 +66,32 @@ public final class HistoryRetention implements Controller {
                 || nanos.getAsLong() - pausedNanos < PAUSE_NANOS) {
             return;
         }
+        long now = clock.millis();
+        String after = reached;
+        boolean hasSums = meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
+        boolean sums = sumsAreNext && hasSums;
+        sumsAreNext = !sums;
         if (meta.getHistoryUncountedBefore() > 0) {
             read(() -> count(view), this::propose);
+        } else if (sums) {
+            read(() -> UsageSummation.next(view, now), this::sum);
         } else if (isLimited(meta)) {
-            String after = reached;
-            long now = clock.millis();
-            read(() -> ExpiredHistory.next(view, now, after), this::delete);
+            read(
+                    () -> ExpiredDetails.next(view, now)
+                            .map(command -> new Found(command, true, after))
+                            .orElseGet(() -> ExpiredHistory.next(view, now, after)),
+                    this::delete);
+        } else if (hasSums) {
+            more = false;
+            next();
         }
+    }
+
+    /** Deletion has the next turn, without a pause. */
+    private void sum(UsageSummation.Step step) {
+        sumsAreBehind = step.more();
+        more = true;
+        step.command().ifPresentOrElse(command -> propose(Envelope.newBuilder().setPutUsageSums(command)), this::next);
     }
 
     private static boolean isLimited(ClusterMeta meta) {
@@ -101,7 +125,7 @@ public final class HistoryRetention implements Controller {
     private void delete(Found found) {
         reached = found.more() ? found.reached() : "";
         more = found.more();
-        if (found.command().getRowsCount() == 0) {
+        if (found.command().getRowsCount() == 0 && found.command().getTrimmed().isEmpty()) {
             next();
         } else {
             propose(Envelope.newBuilder().setDeleteHistory(found.command()));
@@ -122,7 +146,7 @@ public final class HistoryRetention implements Controller {
     /** Goes on at once where there may be more. */
     private void next() {
         busy = false;
-        if (!more) {
+        if (!more && !sumsAreBehind) {
             pause();
         }
     }

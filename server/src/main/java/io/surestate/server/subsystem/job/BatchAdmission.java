@@ -192,6 +192,9 @@ final class BatchAdmission {
 
     /** 0 = any. */
     static int levelFor(JobSpec spec) {
+        if (spec.getNotifyList().stream().anyMatch(call -> call.getEventsList().contains(NotifyOn.NOTIFY_ON_IDLE))) {
+            return FeatureLevels.IDLE_NOTIFICATIONS;
+        }
         if (spec.hasSavesState() || !spec.getStall().getPattern().isEmpty()) {
             return FeatureLevels.SAVED_STATE;
         }

@@ -37,6 +37,7 @@ record RequeueAdmission(JobSubmissions submissions) {
                     String array = job.getElement().getArrayUid();
                     if (job.hasElement() && view.state().job(array).isEmpty()) {
                         finished.setArray(jobs.find(array)
+                                .filter(whole -> !whole.getDetailsPurged())
                                 .orElseThrow(() -> illegal(job, "an element whose array is still in history")));
                     }
                     return finished.build();
@@ -69,6 +70,9 @@ record RequeueAdmission(JobSubmissions submissions) {
         JobSpec spec = job.getSpec();
         if (job.getStatus().hasArray()) {
             return Optional.of("one element of this array, which has finished");
+        }
+        if (job.getDetailsPurged()) {
+            return Optional.of("a finished job whose script is still in the history; submit it again");
         }
         if (job.hasReplicaOf() || job.hasOrigin() || spec.getRegionsCount() > 0) {
             return Optional.of("a finished job that is no replica of a service and involves no other region");

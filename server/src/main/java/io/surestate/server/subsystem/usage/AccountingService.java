@@ -6,12 +6,19 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.LossLimits;
 import io.surestate.api.v1.AccountingGrpc;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetHistoryReachRequest;
 import io.surestate.api.v1.GetLossesRequest;
+import io.surestate.api.v1.HistoryReach;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.ListFailingNodesRequest;
+import io.surestate.api.v1.ListFailingNodesResponse;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.ListLiveUsageResponse;
 import io.surestate.api.v1.ListUsageRequest;
 import io.surestate.api.v1.ListUsageResponse;
+import io.surestate.api.v1.ListUsageSumsRequest;
+import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.LossStatement;
 import io.surestate.api.v1.PageRequest;
@@ -21,10 +28,14 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.RequestDeadline;
+import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.server.subsystem.sums.SumsQuery;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.history.StoredSums;
 import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -41,6 +52,7 @@ import java.util.stream.Stream;
 final class AccountingService extends AccountingGrpc.AccountingImplBase {
     private static final Duration LOSS_WINDOW_DEFAULT = Duration.ofDays(7);
     private static final int LOSS_SHARES_DEFAULT = 10;
+    private static final int SUMS_ATTEMPTS = 5;
 
     private final ApiContext api;
     private final ReadPool reports;
@@ -128,11 +140,61 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
                     0,
                     request.getEndMillis() == 0 ? Long.MAX_VALUE : request.getEndMillis());
             return new Report<>(api.pool(), request.getEndMillis(), view -> {
-                long now = clock.millis() + view.state().meta().getWallOffsetMillis();
+                long now = now(view);
                 return new UsageReport(view, live.telemetry(), now, request.getStartMillis(), request.getEndMillis())
                         .page(tenant, request.getPage().getToken(), size);
             });
         });
+    }
+
+    @Override
+    public void listUsageSums(ListUsageSumsRequest request, StreamObserver<ListUsageSumsResponse> caller) {
+        answer(AccountingGrpc.getListUsageSumsMethod(), request, caller, () -> {
+            SumsQuery query = SumsQuery.admit(request);
+            return new Report<>(reports, request.getEndMillis(), view -> sums(query, view, SUMS_ATTEMPTS));
+        });
+    }
+
+    private ListUsageSumsResponse sums(SumsQuery query, StateView view, int attempts) {
+        long now = now(view);
+        try {
+            ListUsageSumsResponse.Builder reply = query.answer(view, now, live.telemetry());
+            if (view.state().meta().getFeatureLevel() < FeatureLevels.USAGE_SUMS
+                    && UsageReport.mayBeIncomplete(view, query.request().getStartMillis(), now)) {
+                reply.setCompleteFromMillis(now);
+            }
+            return reply.build();
+        } catch (StoredSums.OutdatedViewException replaced) {
+            if (attempts == 1) {
+                throw Refused.of(
+                        ErrorCode.ERROR_CODE_UNAVAILABLE,
+                        "usage: the sums of this period are being made (expected: another request later)");
+            }
+            return sums(query, api.reads().after(view.revision()), attempts - 1);
+        }
+    }
+
+    @Override
+    public void getHistoryReach(GetHistoryReachRequest request, StreamObserver<HistoryReach> caller) {
+        Replies.longRead(
+                caller,
+                api.reads()::linearizable,
+                view -> reports.submit("history", () -> ReachReport.of(view, now(view))));
+    }
+
+    @Override
+    public void listFailingNodes(ListFailingNodesRequest request, StreamObserver<ListFailingNodesResponse> caller) {
+        Replies.longRead(
+                caller,
+                () -> {
+                    Authorizer.requireAllTenants("list failing nodes");
+                    return api.reads().linearizable();
+                },
+                view -> reports.submit("nodes", () -> AttemptReport.of(view, now(view))));
+    }
+
+    private long now(StateView view) {
+        return clock.millis() + view.state().meta().getWallOffsetMillis();
     }
 
     @Override
@@ -142,7 +204,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
             Problems.range("limit", request.getLimit(), 0, LossLimits.SHARES_MAX);
             Problems.range("endMillis", request.getEndMillis(), 0, Long.MAX_VALUE);
             return new Report<>(reports, request.getEndMillis(), view -> {
-                long now = clock.millis() + view.state().meta().getWallOffsetMillis();
+                long now = now(view);
                 long end = request.getEndMillis() == 0 ? now : Math.min(now, request.getEndMillis());
                 long start = request.getStartMillis() == 0
                         ? Math.max(0, end - LOSS_WINDOW_DEFAULT.toMillis())

@@ -4,16 +4,21 @@ import io.surestate.api.v1.IdlePolicy;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.manifest.Quantity;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.statemachine.job.WebhookDeliveries;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,13 +33,19 @@ final class IdleController implements Controller {
 
     private final ControllerContext context;
     private final LiveJobUsages live;
+    private final Consumer<WebhookDelivery> notifications;
+
+    /** These jobs and arrays have been notified of a warning that still lasts. */
+    private final Set<String> notified = new HashSet<>();
+
     private volatile Map<String, Warning> warnings = Map.of();
     private long nextPollMillis;
     private int inFlight;
 
     private record Warning(long sinceMillis, IdlePolicy policy, String text) {}
 
-    IdleController(ControllerContext context, LiveJobUsages live) {
+    IdleController(ControllerContext context, LiveJobUsages live, Consumer<WebhookDelivery> notifications) {
+        this.notifications = notifications;
         this.context = context;
         this.live = live;
     }
@@ -71,6 +82,22 @@ final class IdleController implements Controller {
             }
         }
         warnings = current;
+        notifyOwners(state);
+    }
+
+    /** The owner of an array gets one notification while any of its elements is warned. */
+    private void notifyOwners(ClusterState state) {
+        Set<String> warned = new HashSet<>();
+        warnings.forEach((uid, warning) -> state.job(uid).map(JobEntry::job).ifPresent(job -> {
+            String subject = job.hasElement() ? job.getElement().getArrayUid() : uid;
+            warned.add(subject);
+            if (notified.add(subject)) {
+                WebhookDeliveries.ofIdleWarning(
+                                job, warning.text(), context.clock().wallMillis())
+                        .forEach(notifications);
+            }
+        }));
+        notified.retainAll(warned);
     }
 
     /** Returns the job's warning, if it has one. */
@@ -127,6 +154,7 @@ final class IdleController implements Controller {
     @Override
     public void end() {
         warnings = Map.of();
+        notified.clear();
         nextPollMillis = 0;
         inFlight = 0;
     }

@@ -1,34 +1,30 @@
 package io.surestate.server.subsystem.usage;
 
+import io.surestate.api.JobFilters;
 import io.surestate.api.JobGates;
-import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobUsage;
 import io.surestate.api.v1.ListUsageResponse;
-import io.surestate.api.v1.LiveUsage;
-import io.surestate.api.v1.Task;
-import io.surestate.api.v1.TaskRef;
-import io.surestate.api.v1.TaskUsage;
+import io.surestate.api.v1.UsageAmounts;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.server.subsystem.sums.AllocationUsages;
+import io.surestate.server.subsystem.sums.Contribution;
+import io.surestate.server.subsystem.sums.Tally;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.Order;
-import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.search.JobSearch;
-import io.surestate.statemachine.state.AllocationStates;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Adds up what jobs held and used in a window of time. Reads the store: not for the leader loop. Single use. */
 final class UsageReport {
     private static final double MILLI = 1_000;
     private static final int ALLOCATIONS_PER_READ = 1_000;
-    private static final int CHANGES_MAX = 100;
 
     /** A page ends after the job with which it has read so many allocations. */
     private static final int ALLOCATIONS_PER_PAGE = 10_000;
@@ -37,7 +33,7 @@ final class UsageReport {
     private static final long BYTES_PER_PAGE = 16 << 20;
 
     private final StateView view;
-    private final TelemetryCache telemetry;
+    private final AllocationUsages usages;
     private final long nowMillis;
     private final long startMillis;
     private final long endMillis;
@@ -46,7 +42,7 @@ final class UsageReport {
     /** All times are timestamps; an end of 0 = now. */
     UsageReport(StateView view, TelemetryCache telemetry, long nowMillis, long startMillis, long endMillis) {
         this.view = view;
-        this.telemetry = telemetry;
+        this.usages = new AllocationUsages(view, nowMillis, telemetry);
         this.nowMillis = nowMillis;
         this.startMillis = startMillis;
         this.endMillis = endMillis == 0 ? nowMillis : endMillis;
@@ -94,9 +90,13 @@ final class UsageReport {
         }
     }
 
-    /** Deleted history is outside the window only if it went for its age, and older history than the window is left. */
+    /** Without marks, deleted history is outside the window only if it went for its age, and older history than the window is left. */
     static boolean mayBeIncomplete(StateView view, long startMillis, long nowMillis) {
         ClusterMeta meta = view.state().meta();
+        if (meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS) {
+            long purged = meta.getHistoryMarks().getPurgedMillis();
+            return purged != 0 && startMillis <= purged;
+        }
         HistoryLimits limits = meta.getHistoryLimits();
         return meta.getHistoryDeletions() > 0
                 && (limits.getBytes() > 0
@@ -109,69 +109,39 @@ final class UsageReport {
         if (JobGates.hasNeverStarted(job)) {
             return Optional.empty();
         }
-        JobUsage.Builder sum = JobUsage.newBuilder()
-                .setUid(job.getUid())
-                .setName(job.getName())
-                .setTenant(job.getTenant())
-                .setPrincipal(job.getPrincipal());
+        usages.know(job);
+        Tally tally = new Tally();
         boolean inWindow = false;
         List<String> ids = view.history().allocationsOfJob(job.getUid(), "", ALLOCATIONS_PER_READ);
         while (!ids.isEmpty()) {
             for (String id : ids) {
-                inWindow |= add(sum, view.history().changesOf(id, CHANGES_MAX));
+                for (Contribution part : usages.of(id)) {
+                    part.addTo(tally, startMillis, endMillis);
+                    inWindow |= part.overlaps(startMillis, endMillis);
+                }
             }
             allocationsRead += ids.size();
             ids = ids.size() < ALLOCATIONS_PER_READ
                     ? List.of()
                     : view.history().allocationsOfJob(job.getUid(), ids.get(ids.size() - 1), ALLOCATIONS_PER_READ);
         }
-        return inWindow ? Optional.of(sum.build()) : Optional.empty();
+        return inWindow ? Optional.of(usage(job, tally.message())) : Optional.empty();
     }
 
-    /** Adds one allocation; false if the job did not hold it in the window. */
-    private boolean add(JobUsage.Builder sum, List<Allocation> changes) {
-        Optional<Allocation> first = changes.stream()
-                .filter(change -> TaskReports.mayRun(change) || AllocationStates.isSpare(change))
-                .findFirst();
-        if (first.isEmpty()) {
-            return false;
-        }
-        Allocation last = changes.get(changes.size() - 1);
-        long from = first.get().getChangedMillis();
-        long to = last.getState() == AllocationState.ALLOCATION_STATE_RELEASED ? last.getChangedMillis() : nowMillis;
-        long overlap = Math.min(to, endMillis) - Math.max(from, startMillis);
-        if (overlap <= 0) {
-            return false;
-        }
-        double part = (double) overlap / (to - from);
-        double devices = LiveJobUsages.devicesMilli(last) / MILLI;
-        TaskUsage used = totals(last);
-        double measured = devices * part * Math.min(used.getDeviceMeasuredMillis(), to - from) / MILLI;
-        sum.setDeviceSecondsHeld(sum.getDeviceSecondsHeld() + devices * overlap / MILLI)
-                .setDeviceSecondsMeasured(sum.getDeviceSecondsMeasured() + measured)
-                .setDeviceSecondsUsed(sum.getDeviceSecondsUsed() + measured * used.getDeviceUseMilli() / MILLI)
-                .setCpuSeconds(sum.getCpuSeconds() + part * used.getCpuMillis() / MILLI)
-                .setEnergyJoules(sum.getEnergyJoules() + part * used.getEnergyJoules())
-                .setCpuEnergyJoules(sum.getCpuEnergyJoules() + part * used.getCpuEnergyJoules());
-        return true;
-    }
-
-    /** Of the allocation's task: those of its final report, or else those so far. */
-    private TaskUsage totals(Allocation allocation) {
-        TaskRef ref = allocation.getTask();
-        Predicate<Task> own = task -> task.getAllocationId().equals(allocation.getId());
-        return view.state()
-                .job(ref.getJobUid())
-                .flatMap(entry -> entry.task(ref.getGroup(), ref.getIndex()))
-                .filter(own)
-                .or(() -> view.history()
-                        .task(ref.getJobUid(), ref.getAttempt(), ref.getGroup(), ref.getIndex())
-                        .filter(own))
-                .filter(Task::hasUsage)
-                .map(Task::getUsage)
-                .or(() -> telemetry
-                        .usage(allocation.getNode(), allocation.getId())
-                        .map(LiveUsage::getTotal))
-                .orElse(TaskUsage.getDefaultInstance());
+    private static JobUsage usage(Job job, UsageAmounts amounts) {
+        return JobUsage.newBuilder()
+                .setUid(job.getUid())
+                .setName(job.getName())
+                .setTenant(job.getTenant())
+                .setPrincipal(job.getPrincipal())
+                .setOwner(JobFilters.owner(job))
+                .setDeviceSecondsHeld(amounts.getDeviceMillisHeld() / MILLI)
+                .setDeviceSecondsMeasured(amounts.getDeviceMillisMeasured() / MILLI)
+                .setDeviceSecondsUsed(amounts.getDeviceMillisUsed() / MILLI)
+                .setCpuSecondsHeld(amounts.getCpuMillisHeld() / MILLI)
+                .setCpuSeconds(amounts.getCpuMillisUsed() / MILLI)
+                .setEnergyJoules((double) amounts.getEnergyJoules())
+                .setCpuEnergyJoules((double) amounts.getCpuEnergyJoules())
+                .build();
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.usage;
 import io.grpc.BindableService;
 import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.LiveJobUsage;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.server.api.ReadPool;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
@@ -10,6 +11,7 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.server.transport.rest.Route;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reports what jobs use, and enforces idle policies. */
@@ -18,10 +20,19 @@ public final class UsageSubsystem implements Subsystem {
     private final AccountingService service;
     private final IdleController idle;
 
-    /** @param stalls adds its stall to a job */
-    public UsageSubsystem(ServerContext server, TelemetryCache telemetry, UnaryOperator<LiveJobUsage> stalls) {
+    /**
+     * Creates the subsystem.
+     *
+     * @param stalls adds its stall to a job
+     * @param notifications sends the warnings of idle policies
+     */
+    public UsageSubsystem(
+            ServerContext server,
+            TelemetryCache telemetry,
+            UnaryOperator<LiveJobUsage> stalls,
+            Consumer<WebhookDelivery> notifications) {
         LiveJobUsages live = new LiveJobUsages(telemetry);
-        idle = new IdleController(server.controllers(), live);
+        idle = new IdleController(server.controllers(), live, notifications);
         service = new AccountingService(
                 server.api(),
                 ReadPool.forReports(count -> server.threads().timers("surestate-usage", count)),
@@ -39,6 +50,15 @@ public final class UsageSubsystem implements Subsystem {
     @Override
     public List<Route<?, ?>> routes() {
         return List.of(
+                new Route<>(
+                        "GET /v1/failing-nodes",
+                        AccountingGrpc.getListFailingNodesMethod(),
+                        "List the nodes that jobs fail on"),
+                new Route<>(
+                                "GET /v1/usage",
+                                AccountingGrpc.getListUsageSumsMethod(),
+                                "List the sums of what jobs held and used in a window")
+                        .bind("tenant", "start_millis", "end_millis", "by", "time_zone", "subtenants"),
                 new Route<>(
                                 "GET /v1/losses",
                                 AccountingGrpc.getGetLossesMethod(),

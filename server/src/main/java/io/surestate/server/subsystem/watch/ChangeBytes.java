@@ -8,6 +8,7 @@ import java.util.List;
 
 /** Memory of a change: what it carries as encoded, and its objects. */
 final class ChangeBytes implements Change.Visitor<Integer> {
+    private static final int HALF_HOUR_BYTES = 96;
     private static final ChangeBytes EACH = new ChangeBytes();
 
     private static final long OBJECT_BYTES = 160;
@@ -100,6 +101,16 @@ final class ChangeBytes implements Change.Visitor<Integer> {
     @Override
     public Integer outcomeRemoved(Change.OutcomeRemoved change) {
         return change.key().getSerializedSize();
+    }
+
+    @Override
+    public Integer jobTrimmed(Change.JobTrimmed change) {
+        return Math.toIntExact(HeapSize.of(change.row().getJob()));
+    }
+
+    @Override
+    public Integer usageSummed(Change.UsageSummed change) {
+        return change.day().getSerializedSize() + HALF_HOUR_BYTES * change.day().getHalfHoursCount();
     }
 
     @Override

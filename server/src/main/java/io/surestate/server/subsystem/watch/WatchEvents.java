@@ -210,6 +210,16 @@ final class WatchEvents {
         }
 
         @Override
+        public Iterator<WatchEvent> jobTrimmed(Change.JobTrimmed change) {
+            return nothing();
+        }
+
+        @Override
+        public Iterator<WatchEvent> usageSummed(Change.UsageSummed change) {
+            return nothing();
+        }
+
+        @Override
         public Iterator<WatchEvent> capacity(Change.CapacityChanged change) {
             return nothing();
         }

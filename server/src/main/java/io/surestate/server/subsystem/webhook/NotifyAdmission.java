@@ -29,7 +29,7 @@ record NotifyAdmission(Destinations destinations) {
                     .orElseThrow(() -> Problems.invalid(Names.message("notify.url", url, destinations.expected(url))));
             Set<NotifyOn> events = new TreeSet<>(notification.getEventsList());
             if (events.contains(NotifyOn.UNRECOGNIZED) || events.contains(NotifyOn.NOTIFY_ON_UNSPECIFIED)) {
-                throw Problems.invalid("notify.events: unknown (expected: START, END, FAIL or STALL)");
+                throw Problems.invalid("notify.events: unknown (expected: START, END, FAIL, STALL or IDLE)");
             }
             notification
                     .setUrl(allowed.toString())

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.webhook;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.surestate.api.v1.WebhookDelivery;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 
 /** The JSON that a webhook gets. */
@@ -29,8 +30,8 @@ final class Payload {
                 .toString();
     }
 
-    /** Tells the stalls of one job apart. */
+    /** Tells the stalls and warnings of one job apart. */
     private static String repetition(WebhookDelivery delivery) {
-        return delivery.getEvent().equals("STALLED") ? "/" + delivery.getTimeMillis() : "";
+        return List.of("STALLED", "IDLE").contains(delivery.getEvent()) ? "/" + delivery.getTimeMillis() : "";
     }
 }

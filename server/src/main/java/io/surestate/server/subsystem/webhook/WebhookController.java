@@ -144,6 +144,11 @@ final class WebhookController implements Controller, ApplyListeners {
         }
     }
 
+    /** Makes a call that is not stored, and so ends with this leader's term. */
+    synchronized void sendOnce(WebhookDelivery delivery) {
+        add(delivery);
+    }
+
     /** Returns false if the delivery is dropped. */
     private boolean add(WebhookDelivery delivery) {
         Optional<URI> url =

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.webhook;
 
 import com.google.common.base.Suppliers;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
 import io.surestate.server.controller.Controller;
@@ -33,7 +34,7 @@ public final class WebhookSubsystem implements Subsystem {
     private static final int MAIL_THREADS = 4;
 
     private final Destinations destinations;
-    private final List<Controller> controllers;
+    private final WebhookController controller;
 
     /** It follows no redirects, which could lead to an address that is not allowed. */
     private final Supplier<HttpClient> http = Suppliers.memoize(() -> HttpClient.newBuilder()
@@ -46,7 +47,7 @@ public final class WebhookSubsystem implements Subsystem {
         ControllerContext context = server.controllers();
         Executor starter = server.threads().timers("surestate-webhooks", 1);
         Executor mailer = server.threads().timers("surestate-mail", MAIL_THREADS);
-        WebhookController controller = new WebhookController(
+        controller = new WebhookController(
                 server.clusterId(),
                 destinations,
                 context.clock()::wallMillis,
@@ -60,7 +61,11 @@ public final class WebhookSubsystem implements Subsystem {
                 result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run(),
                 new SplittableRandom());
         listen.accept(controller);
-        controllers = List.of(controller);
+    }
+
+    /** Makes a call that is not stored. Only the leader may ask for one. */
+    public void send(WebhookDelivery delivery) {
+        controller.sendOnce(delivery);
     }
 
     private static Future<?> delete(Proposals proposals, List<String> names) {
@@ -91,7 +96,7 @@ public final class WebhookSubsystem implements Subsystem {
 
     @Override
     public List<Controller> controllers() {
-        return controllers;
+        return List.of(controller);
     }
 
     @Override

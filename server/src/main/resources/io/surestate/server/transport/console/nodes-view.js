@@ -1,5 +1,6 @@
 import { list } from './api.js';
 import { badge, clipped, errorBox, h, labelled, meter, nodeLink, note, remember, spacer, toolbar, update } from './dom.js';
+import { failingNodes } from './failing-nodes.js';
 import { bytes, count, plural, tally } from './format.js';
 import { conditionsOf, nodeState } from './node-health.js';
 import { capacity } from './resources.js';
@@ -53,5 +54,5 @@ export function nodesView({ params, signal }) {
     nodes = (await list('nodes', 'nodes', {}, signal)).items.map(row).sort((a, b) => !a.conditions - !b.conditions);
     refresh();
   });
-  return [toolbar('Nodes', summary, spacer(), labelled('Filter', filter)), errors, table.element];
+  return [toolbar('Nodes', summary, spacer(), labelled('Filter', filter)), errors, ...failingNodes(signal), table.element];
 }

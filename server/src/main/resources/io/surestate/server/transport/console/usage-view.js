@@ -1,6 +1,7 @@
 import { choice, errorBox, h, labelled, note, spacer, swatch, toolbar, update } from './dom.js';
 import { count, naturalOrder, sum } from './format.js';
 import { lossesChart } from './losses-chart.js';
+import { monthsChart } from './months-chart.js';
 import { numeric, Table } from './table.js';
 import { tenantColour, themeColour } from './theme.js';
 import { poll } from './timers.js';
@@ -101,6 +102,7 @@ export function usageView({ store, params, signal }) {
     accuracy,
     table.element,
     losses.element,
+    monthsChart(signal),
   ];
 }
 

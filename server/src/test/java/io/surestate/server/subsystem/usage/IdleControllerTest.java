@@ -2,16 +2,22 @@ package io.surestate.server.subsystem.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.IdlePolicy;
 import io.surestate.api.v1.LiveUsage;
+import io.surestate.api.v1.NotifyOn;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantUpdate;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IdleControllerTest {
@@ -22,8 +28,9 @@ class IdleControllerTest {
 
     private final UsageCluster leader = new UsageCluster();
     private final BatchCluster cluster = leader.cluster;
+    private final List<WebhookDelivery> sent = new ArrayList<>();
     private final IdleController controller =
-            new IdleController(cluster.server.core().controllerContext(), leader.live);
+            new IdleController(cluster.server.core().controllerContext(), leader.live, sent::add);
 
     private static Envelope.Builder create(TenantUpdate.Builder tenant) {
         return Envelope.newBuilder()
@@ -61,6 +68,29 @@ class IdleControllerTest {
         pass(10, "j", UsageCluster.idle(600));
         assertThat(cluster.phase("j")).isEqualTo("CANCELLED");
         assertThat(cluster.job("j").getStatus().getReason()).startsWith("idle policy:");
+    }
+
+    @Test
+    void aWarningReachesMailRecipientsAndTheWebhooksThatAskForItOnce() {
+        start(POLICY.toBuilder().clearCancelAfterMillis().build());
+        cluster.submit("a", "notified", spec -> {
+            spec.addNotifyBuilder().setUrl("mailto:ada@example.com").addEvents(NotifyOn.NOTIFY_ON_END);
+            spec.addNotifyBuilder().setUrl("http://end").addEvents(NotifyOn.NOTIFY_ON_END);
+            spec.addNotifyBuilder().setUrl("http://idle").addEvents(NotifyOn.NOTIFY_ON_IDLE);
+            spec.getGroupsBuilder(0)
+                    .getResourcesBuilder()
+                    .addDevicesBuilder()
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setCount(1);
+        });
+
+        pass(30, "notified", UsageCluster.idle(600));
+
+        assertThat(sent)
+                .extracting(WebhookDelivery::getUrl, WebhookDelivery::getEvent, WebhookDelivery::getReason)
+                .containsExactly(
+                        tuple("mailto:ada@example.com", "IDLE", "its devices have been idle for 10m"),
+                        tuple("http://idle", "IDLE", "its devices have been idle for 10m"));
     }
 
     @Test

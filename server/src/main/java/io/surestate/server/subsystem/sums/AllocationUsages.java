@@ -1,0 +1,200 @@
+package io.surestate.server.subsystem.sums;
+
+import io.surestate.api.JobFilters;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.CoreShare;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.LiveUsage;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskRef;
+import io.surestate.api.v1.TaskUsage;
+import io.surestate.api.v1.UsageAmounts;
+import io.surestate.api.v1.UsageKey;
+import io.surestate.log.v1.UsageAccount;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.state.AllocationStates;
+import io.surestate.statemachine.state.JobEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Finds what the allocations of tasks have held and used. It reads the store, so it is not for the leader loop. Not thread-safe. */
+public final class AllocationUsages {
+    /** Only this much of an allocation counts, so that a clock that was decades off cannot fill the sums. */
+    static final long HELD_MILLIS_MAX = Duration.ofDays(3 * 366).toMillis();
+
+    private static final double MILLI = 1_000;
+    private static final int CHANGES_MAX = 100;
+    private static final int KEYS_KEPT = 10_000;
+
+    /** The two clocks may drift apart by this much without a step of the wall clock. */
+    private static final long DRIFT_MILLIS = 2_000;
+
+    private final StateView view;
+    private final long nowMillis;
+    private final Function<Allocation, Optional<TaskUsage>> running;
+    private final Map<String, UsageKey> keysByJob = new HashMap<>();
+
+    /** Takes what running tasks have used from the reports of their agents. */
+    public AllocationUsages(StateView view, long nowMillis, TelemetryCache telemetry) {
+        this(
+                view,
+                nowMillis,
+                held -> telemetry.usage(held.getNode(), held.getId()).map(LiveUsage::getTotal));
+    }
+
+    AllocationUsages(StateView view, long nowMillis, Function<Allocation, Optional<TaskUsage>> running) {
+        this.view = view;
+        this.nowMillis = nowMillis;
+        this.running = running;
+    }
+
+    /** Returns a contribution for each model of the allocation's devices, the first with its cores. */
+    public List<Contribution> of(String id) {
+        return ofChanges(view.history().changesOf(id, CHANGES_MAX));
+    }
+
+    List<Contribution> ofLive(Allocation allocation) {
+        return allocation.getRevision() == allocation.getEpoch()
+                ? ofChanges(List.of(allocation))
+                : of(allocation.getId());
+    }
+
+    private List<Contribution> ofChanges(List<Allocation> changes) {
+        Allocation first = changes.stream()
+                .filter(change -> TaskReports.mayRun(change) || AllocationStates.isSpare(change))
+                .findFirst()
+                .orElse(null);
+        if (first == null) {
+            return List.of();
+        }
+        Allocation last = changes.get(changes.size() - 1);
+        boolean released = last.getState() == AllocationState.ALLOCATION_STATE_RELEASED;
+        TaskUsage used = totals(last, released);
+        long to = released ? last.getChangedMillis() : nowMillis;
+        long clusterTo = released
+                ? last.getChangedClusterMillis()
+                : nowMillis - view.state().meta().getWallOffsetMillis();
+        long millis = Math.min(Math.min(HELD_MILLIS_MAX, to), heldMillis(first, to, clusterTo, used));
+        return millis <= 0 ? List.of() : byModel(last, used, to - millis, to);
+    }
+
+    /**
+     * A step of the wall clock changes no hours, since cluster time does not take it. But cluster time also pauses while no server
+     * leads, and only the agent's measurement shows that the task ran on.
+     */
+    private static long heldMillis(Allocation first, long toMillis, long clusterToMillis, TaskUsage used) {
+        long byWall = toMillis - first.getChangedMillis();
+        long byCluster = clusterToMillis - first.getChangedClusterMillis();
+        return first.getChangedClusterMillis() == 0 || Math.abs(byWall - byCluster) <= DRIFT_MILLIS
+                ? byWall
+                : Math.max(byCluster, Math.min(byWall, used.getMeasuredMillis()));
+    }
+
+    private List<Contribution> byModel(Allocation allocation, TaskUsage used, long from, long to) {
+        long cores = allocation.getClaim().getCoresList().stream()
+                .mapToLong(CoreShare::getMilli)
+                .sum();
+        Map<String, Long> models = milliByModel(allocation);
+        double allDevices =
+                Math.max(1, models.values().stream().mapToLong(Long::longValue).sum());
+        long measured = Math.min(used.getDeviceMeasuredMillis(), to - from);
+        UsageAmounts.Builder amounts = UsageAmounts.newBuilder()
+                .setCpuMillisHeld(Math.round(cores / MILLI * (to - from)))
+                .setCpuMillisUsed(used.getCpuMillis())
+                .setCpuEnergyJoules(used.getCpuEnergyJoules());
+        UsageKey key = keyOf(allocation);
+        List<Contribution> parts = new ArrayList<>();
+        models.forEach((model, milli) -> {
+            amounts.setDeviceMillisHeld(Math.round(milli / MILLI * (to - from)))
+                    .setDeviceMillisMeasured(Math.round(milli / MILLI * measured))
+                    .setDeviceMillisUsed(Math.round(milli / MILLI * measured * used.getDeviceUseMilli() / MILLI))
+                    .setEnergyJoules(Math.round(milli / allDevices * used.getEnergyJoules()));
+            parts.add(new Contribution(
+                    UsageAccount.USAGE_ACCOUNT_JOBS,
+                    key.toBuilder().setModel(model).build(),
+                    from,
+                    to,
+                    amounts.build()));
+            amounts.clear();
+        });
+        return parts;
+    }
+
+    /** The model is empty for an allocation without devices, and for devices that their node no longer has. */
+    private Map<String, Long> milliByModel(Allocation allocation) {
+        List<Device> devices = view.state()
+                .node(allocation.getNode())
+                .map(entry -> entry.node().getSpec().getDevicesList())
+                .orElse(List.of());
+        Map<String, Long> byModel = new TreeMap<>();
+        for (DeviceShare share : allocation.getClaim().getDevicesList()) {
+            String model = devices.stream()
+                    .filter(device -> device.getOrdinal() == share.getOrdinal())
+                    .map(device -> (device.getModel() + " " + device.getPartition()).strip())
+                    .findFirst()
+                    .orElse("");
+            byModel.merge(model, (long) share.getMilli(), Long::sum);
+        }
+        return byModel.isEmpty() ? Map.of("", 0L) : byModel;
+    }
+
+    /** Remembers a job that the caller has read already. */
+    public void know(Job job) {
+        keysByJob.put(job.getUid(), keyOfJob(job));
+    }
+
+    private UsageKey keyOf(Allocation allocation) {
+        if (keysByJob.size() > KEYS_KEPT) {
+            keysByJob.clear();
+        }
+        return keysByJob.computeIfAbsent(
+                allocation.getTask().getJobUid(),
+                uid -> view.state()
+                        .job(uid)
+                        .map(JobEntry::job)
+                        .or(() -> view.history().job(uid))
+                        .map(AllocationUsages::keyOfJob)
+                        .orElseGet(() -> UsageKey.newBuilder()
+                                .setTenant(allocation.getTenant())
+                                .build()));
+    }
+
+    private static UsageKey keyOfJob(Job job) {
+        return UsageKey.newBuilder()
+                .setTenant(job.getTenant())
+                .setUser(JobFilters.owner(job))
+                .setJobClass(job.getSpec().getJobClass())
+                .build();
+    }
+
+    /** Returns the totals of the allocation's task: those of its final report, or else those so far. */
+    private TaskUsage totals(Allocation allocation, boolean released) {
+        TaskRef ref = allocation.getTask();
+        Predicate<Task> own = task -> task.getAllocationId().equals(allocation.getId());
+        return view.state()
+                .job(ref.getJobUid())
+                .flatMap(entry -> entry.task(ref.getGroup(), ref.getIndex()))
+                .filter(own)
+                .or(() -> released
+                        ? view.history()
+                                .task(ref.getJobUid(), ref.getAttempt(), ref.getGroup(), ref.getIndex())
+                                .filter(own)
+                        : Optional.empty())
+                .filter(Task::hasUsage)
+                .map(Task::getUsage)
+                .or(() -> released ? Optional.empty() : running.apply(allocation))
+                .orElse(TaskUsage.getDefaultInstance());
+    }
+}

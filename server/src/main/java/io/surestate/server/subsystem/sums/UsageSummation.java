@@ -1,0 +1,161 @@
+package io.surestate.server.subsystem.sums;
+
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.HistoryMarks;
+import io.surestate.api.v1.UsageAmounts;
+import io.surestate.log.v1.PutUsageSums;
+import io.surestate.log.v1.UsageDay;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.cluster.WallOffset;
+import io.surestate.statemachine.history.HistoryRecord;
+import io.surestate.statemachine.history.HistoryRecords;
+import io.surestate.statemachine.row.IndexRows;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Adds the allocations that were released since the last time, and the capacity of past half hours, to the sums. The history of an
+ * earlier release is summed in the same way. It reads the store, so it is not for the leader loop. Single use.
+ */
+public final class UsageSummation {
+    private static final int ALLOCATIONS_MAX = 2_000;
+
+    /** A command takes no further allocation once it has this many days, of up to 2 KiB each. */
+    private static final int DAYS_MAX = 200;
+
+    private static final long CAPACITY_MILLIS_MAX = 30 * Contribution.DAY_MILLIS;
+
+    private final StateView view;
+    private final HistoryMarks marks;
+    private final long nowMillis;
+    private final Map<UsageDay, List<Tally>> halfHours = new LinkedHashMap<>();
+    private final PutUsageSums.Builder command;
+    private boolean more;
+
+    /**
+     * Holds one step.
+     *
+     * @param command is empty if there is nothing to add
+     * @param more says whether the next step should follow at once
+     */
+    public record Step(Optional<PutUsageSums> command, boolean more) {}
+
+    private UsageSummation(StateView view, long nowMillis) {
+        this.view = view;
+        this.marks = view.state().meta().getHistoryMarks();
+        this.nowMillis = nowMillis;
+        this.command = PutUsageSums.newBuilder()
+                .setSummedBefore(marks.getSummed())
+                .setSummed(marks.getSummed())
+                .setCapacitySummedMillisBefore(marks.getCapacitySummedMillis())
+                .setCapacitySummedMillis(marks.getCapacitySummedMillis());
+    }
+
+    public static Step next(StateView view, long clusterMillis) {
+        ClusterMeta meta = view.state().meta();
+        UsageSummation summation = new UsageSummation(view, clusterMillis + meta.getWallOffsetMillis());
+        boolean hasAllocations = summation.addAllocations();
+        // A jump of the wall clock must not move the mark into the future.
+        long trustedMillis = clusterMillis + WallOffset.forRetention(meta, clusterMillis);
+        boolean hasCapacity = summation.addCapacity(Contribution.halfHourOf(trustedMillis), hasAllocations);
+        return new Step(
+                hasAllocations || hasCapacity ? Optional.of(summation.command()) : Optional.empty(), summation.more);
+    }
+
+    private boolean addAllocations() {
+        AllocationUsages usages = new AllocationUsages(view, nowMillis, running -> Optional.empty());
+        List<String> released = view.history().sums().releasedAfter(marks.getSummed(), ALLOCATIONS_MAX);
+        more = released.size() == ALLOCATIONS_MAX;
+        for (String position : released) {
+            if (halfHours.size() >= DAYS_MAX) {
+                more = true;
+                break;
+            }
+            usages.of(IndexRows.idAt(position)).forEach(part -> add(part, Long.MAX_VALUE));
+            command.setSummed(position);
+        }
+        return !released.isEmpty();
+    }
+
+    /** Capacity that stays as it is needs no log entry of its own, since a report can take it from the live state. */
+    private boolean addCapacity(long endMillis, boolean hasCommand) {
+        if (!hasCommand && !hasCapacityChangedSince(marks.getCapacitySummedMillis())) {
+            return false;
+        }
+        long start = marks.getCapacitySummedMillis() == 0 ? firstCapacityMillis() : marks.getCapacitySummedMillis();
+        if (start >= endMillis) {
+            return false;
+        }
+        long end = Math.min(endMillis, start + CAPACITY_MILLIS_MAX);
+        CapacityTotals.visit(view, start, nowMillis, part -> add(part, end));
+        command.setCapacitySummedMillis(end);
+        more |= end < endMillis;
+        return true;
+    }
+
+    private long firstCapacityMillis() {
+        HistoryRecords records = view.history().records();
+        long firstJob = records.endedAfter("", 1).stream()
+                .flatMap(position -> records.row(IndexRows.idAt(position)).stream())
+                .mapToLong(row -> row.getJob().getCreatedMillis())
+                .reduce(nowMillis, Math::min);
+        long first = records.capacityChangesAfter("", 1).records().stream()
+                .mapToLong(HistoryRecord::createdMillis)
+                .reduce(firstJob, Math::min);
+        return Contribution.halfHourOf(Math.max(first, nowMillis - AllocationUsages.HELD_MILLIS_MAX));
+    }
+
+    private boolean hasCapacityChangedSince(long millis) {
+        long[] lastMillis = {Long.MIN_VALUE};
+        view.history().visitCapacityChanges(last -> {
+            lastMillis[0] = last.getTimeMillis();
+            return false;
+        });
+        return lastMillis[0] >= millis;
+    }
+
+    private void add(Contribution part, long endMillis) {
+        long end = Math.min(endMillis, part.toMillis());
+        for (long at = Contribution.halfHourOf(part.fromMillis()); at < end; ) {
+            long day = at / Contribution.DAY_MILLIS;
+            List<Tally> tallies = halfHours.computeIfAbsent(
+                    UsageDay.newBuilder()
+                            .setDay((int) day)
+                            .setAccount(part.account())
+                            .setKey(part.key())
+                            .build(),
+                    this::stored);
+            for (; at < end && at / Contribution.DAY_MILLIS == day; at += Contribution.HALF_HOUR_MILLIS) {
+                int index = (int) (at % Contribution.DAY_MILLIS / Contribution.HALF_HOUR_MILLIS);
+                while (tallies.size() <= index) {
+                    tallies.add(new Tally());
+                }
+                part.addTo(tallies.get(index), at, at + Contribution.HALF_HOUR_MILLIS);
+            }
+        }
+    }
+
+    private List<Tally> stored(UsageDay day) {
+        List<Tally> tallies = new ArrayList<>();
+        view.history()
+                .sums()
+                .find(day)
+                .orElse(day)
+                .getHalfHoursList()
+                .forEach(amounts -> tallies.add(new Tally().add(amounts)));
+        return tallies;
+    }
+
+    private PutUsageSums command() {
+        halfHours.forEach((day, tallies) -> {
+            List<UsageAmounts> amounts = tallies.stream().map(Tally::message).toList();
+            Tally total = new Tally();
+            amounts.forEach(total::add);
+            command.addDays(day.toBuilder().setTotal(total.message()).addAllHalfHours(amounts));
+        });
+        return command.build();
+    }
+}

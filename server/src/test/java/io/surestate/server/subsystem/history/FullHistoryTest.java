@@ -1,0 +1,113 @@
+package io.surestate.server.subsystem.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.limits.LogLimits;
+import io.surestate.api.v1.HistoryLimits;
+import io.surestate.api.v1.HistoryMarks;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.SetHistoryLimits;
+import io.surestate.server.fixture.BatchCluster;
+import io.surestate.statemachine.StateView;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Fills a history of 1Mi with jobs that end a minute apart. */
+class FullHistoryTest {
+    private final BatchCluster cluster = new BatchCluster().node("n", 8);
+    private int jobs;
+
+    FullHistoryTest() {
+        cluster.run(Envelope.newBuilder()
+                .setSetHistoryLimits(SetHistoryLimits.newBuilder()
+                        .setLimits(HistoryLimits.newBuilder().setBytes(LogLimits.HISTORY_BYTES_MIN))));
+    }
+
+    /** Only the details of a job are large, or else its record is too. */
+    private void finish(int count, boolean largeRecords) {
+        for (int i = 0; i < count; i++) {
+            String name = "job-" + jobs++;
+            cluster.submit(name, spec -> {
+                spec.getGroupsBuilder(0).addEnvBuilder().setName("MODULES").setValue("x".repeat(30_000));
+                spec.addAnnotationsBuilder().setKey("note").setValue(largeRecords ? "x".repeat(15_000) : "");
+            });
+            cluster.advanceSeconds(1);
+            cluster.succeed(name);
+            cluster.advanceSeconds(59);
+        }
+    }
+
+    private Optional<Job> finished(String name) {
+        return cluster.view().history().latest("default", name);
+    }
+
+    private void assertCountIsTrue() {
+        assertThat(cluster.view().state().meta().getHistoryBytes())
+                .isLessThanOrEqualTo(LogLimits.HISTORY_BYTES_MIN)
+                .isEqualTo(cluster.view().history().records().bytesBefore(Long.MAX_VALUE));
+    }
+
+    @Test
+    void theOldestDetailsGoFirst() {
+        finish(20, false);
+        StateView older = cluster.view();
+        finish(80, false);
+
+        Job first = finished("job-0").orElseThrow();
+        assertThat(first.getDetailsPurged()).isTrue();
+        assertThat(first.getSpec().getGroups(0).getEnvList()).isEmpty();
+        assertThat(first.getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_SUCCEEDED);
+        assertThat(older.history().job(first.getUid())).isPresent();
+        assertThat(finished("job-75").orElseThrow().getSpec().getGroups(0).getEnvList())
+                .hasSize(1);
+        assertThat(cluster.view().state().meta().getHistoryMarks().getPurgedMillis())
+                .isZero();
+        assertCountIsTrue();
+    }
+
+    @Test
+    void theNewestJobsKeepTheirDetailsWhenRecordsFillTheHistory() {
+        finish(120, true);
+
+        HistoryMarks marks = cluster.view().state().meta().getHistoryMarks();
+        List<Job> left = cluster.view().history().jobsBefore("", 1_000);
+        assertThat(left).hasSizeBetween(55, 68);
+        assertThat(left.get(0).getDetailsPurged()).isFalse();
+        assertThat(left)
+                .allMatch(job -> job.getStatus().getFinishedMillis() > marks.getPurgedMillis()
+                        && job.getUid().compareTo(marks.getPurgedId()) > 0);
+        assertThat(left)
+                .allMatch(job ->
+                        job.getDetailsPurged() == job.getStatus().getFinishedMillis() <= marks.getTrimmedMillis());
+        assertCountIsTrue();
+    }
+
+    @Test
+    void jobsThatLiveJobsDependOnStay() {
+        cluster.submit("array", spec -> spec.getArrayBuilder().setIndices("0-1"));
+        cluster.succeed("array_0");
+        cluster.fail("array_1");
+        finish(2, true);
+        cluster.submit("delayed", spec -> spec.getDependenciesBuilder().addAfter("job-0+150"));
+        cluster.submit("pairs", spec -> {
+            spec.setHeld(true).getArrayBuilder().setIndices("0-1");
+            spec.getDependenciesBuilder().addAfterCorresponding("array");
+        });
+
+        finish(100, true);
+        assertThat(finished("job-1")).isEmpty();
+        assertThat(Stream.of("job-0", "array", "array_0", "array_1").map(this::finished))
+                .allMatch(Optional::isPresent);
+        assertThat(cluster.phase("delayed")).contains("PENDING");
+
+        finish(55, true);
+        assertThat(cluster.phase("delayed")).contains("RUNNING");
+        cluster.succeed("delayed");
+        finish(5, true);
+        assertThat(finished("job-0")).isEmpty();
+    }
+}
