@@ -195,6 +195,7 @@ class LaunchersTest {
                 "sinfo",
                 "squeue",
                 "srun",
+                "sreport",
                 "sshare",
                 "sstat"
             })

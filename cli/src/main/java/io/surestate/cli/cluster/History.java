@@ -2,11 +2,16 @@ package io.surestate.cli.cluster;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.LogLimits;
+import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetHistoryReachRequest;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.HistoryLimits;
+import io.surestate.api.v1.HistoryReach;
 import io.surestate.api.v1.SetHistoryLimitsRequest;
+import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
@@ -15,11 +20,14 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Sizes;
 import io.surestate.command.output.Table;
 import io.surestate.manifest.Quantity;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,8 +38,8 @@ import picocli.CommandLine.Option;
         description = "Show the size of the history, or set its retention limits.",
         footer = {
             "",
-            "History consists of finished jobs with their tasks and events, and released allocations. The oldest records over a limit are",
-            "permanently deleted within about a minute.",
+            "History consists of finished jobs with their tasks and events, and released allocations. When it is full, the oldest jobs lose",
+            "their scripts and variables first. Then the oldest records are permanently deleted. The sums of usage remain.",
             "",
             "Examples:",
             "  ssctl cluster history",
@@ -69,8 +77,31 @@ public final class History extends ClusterCommand {
         ClusterMeta meta = session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
                 .getMeta();
         ClusterMeta shown = maxAge == null && maxSize == null ? meta : limit(session, meta.getHistoryLimits());
-        printer(output).one(Resource.of(shown.getClusterId(), shown), () -> table(shown));
+        Optional<HistoryReach> reach = reach(session);
+        Resource resource = new Resource(shown.getClusterId(), (writer, out) -> {
+            writer.fields(shown, out);
+            if (reach.isPresent()) {
+                out.writeObjectFieldStart("historyReach");
+                writer.fields(reach.get(), out);
+                out.writeEndObject();
+            }
+        });
+        printer(output).one(resource, () -> table(shown, reach));
         return ExitCode.DONE;
+    }
+
+    /** It is empty if the server is too old to say. */
+    private static Optional<HistoryReach> reach(Session session) {
+        try {
+            return Optional.of(session.call(
+                    AccountingGrpc.getGetHistoryReachMethod(), GetHistoryReachRequest.getDefaultInstance()));
+        } catch (SurestateException refused) {
+            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
+                    || refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
     }
 
     private ClusterMeta limit(Session session, HistoryLimits present) {
@@ -110,14 +141,30 @@ public final class History extends ClusterCommand {
         }
     }
 
-    private static String table(ClusterMeta meta) {
+    private static String table(ClusterMeta meta, Optional<HistoryReach> known) {
         HistoryLimits limits = meta.getHistoryLimits();
-        return new Table()
+        Table table = new Table()
                 .row("Finished jobs:", meta.getFinishedJobs())
                 .row("Size:", size(meta))
                 .row("Max size:", limits.getBytes() == 0 ? NONE : Quantity.formatBytes(limits.getBytes()))
-                .row("Max age:", limits.getAgeMillis() == 0 ? NONE : Quantity.formatDuration(limits.getAgeMillis()))
-                .toString();
+                .row("Max age:", limits.getAgeMillis() == 0 ? NONE : Quantity.formatDuration(limits.getAgeMillis()));
+        known.ifPresent(reach -> table.row("Jobs in the last day:", reach.getJobsPerDay())
+                .row("Details:", extent(reach.getDetailsFromMillis()) + kept(reach.getDetailsKeptMillis()))
+                .row("Records:", extent(reach.getRecordsFromMillis()) + kept(reach.getRecordsKeptMillis()))
+                .row(
+                        "Sums of usage:",
+                        meta.getFeatureLevel() < FeatureLevels.USAGE_SUMS
+                                ? "not kept before feature level " + FeatureLevels.USAGE_SUMS
+                                : extent(reach.getSumsFromMillis())));
+        return table.toString();
+    }
+
+    private static String extent(long fromMillis) {
+        return fromMillis == 0 ? "complete" : "complete from " + Ages.moment(fromMillis);
+    }
+
+    private static String kept(long millis) {
+        return millis == 0 ? "" : "; kept for " + Ages.length(millis) + " at that rate";
     }
 
     private static String size(ClusterMeta meta) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** Checks a cluster ({@code ssctl doctor}). */
 @Command(
         description =
-                "Check the cluster's quorum, versions, clocks, certificates, disks and backups, and say what to do.",
+                "Check the cluster's quorum, versions, clocks, certificates, disks, backups and the nodes that jobs fail on, and say what to do.",
         footer = {
             "",
             "It needs the role operator or admin, and works without a quorum. It exits with 1 if it finds an ERROR.",
@@ -51,7 +51,9 @@ public final class Doctor extends ClusterCommand {
     protected int execute(Session session) {
         bundle.ifPresent(Doctor::requireWritable);
         Observations seen = Observations.read(session, context.time());
-        List<Finding> findings = Stream.concat(ClusterChecks.of(seen).stream(), ServerChecks.of(seen).stream())
+        List<Finding> findings = Stream.of(
+                        ClusterChecks.of(seen), ServerChecks.of(seen), FailureChecks.of(session, seen))
+                .flatMap(List::stream)
                 .toList();
         String text = findings.stream().map(Finding::text).collect(Collectors.joining());
         printer(output)

@@ -7,37 +7,34 @@ import io.surestate.api.v1.LossStatement;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Session;
-import io.surestate.command.input.Durations;
 import io.surestate.command.input.Values;
 import io.surestate.command.output.LossTable;
 import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
 import java.time.Duration;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** The statement of {@code ssctl usage --losses}. */
 record Losses(CliContext context, Session session, Usage.Format format) {
     /** The server reads the history of the whole period for one reply. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** Prints that of the period {@code since} before {@code now}, and returns the exit code. */
-    int show(Usage.@Nullable Rows by, String since, long now) {
-        long length = Durations.of("--since", since).toMillis();
-        String rows = by == null ? "" : by.name().toLowerCase(Locale.ROOT);
+    /** Prints that of a period, and returns the exit code. */
+    int show(String rows, PeriodOptions.Period period) {
+        long length = period.endMillis() - period.startMillis();
         if (!rows.matches("|job|node")) {
             throw Values.bad("--by", rows, "job or node, with --losses");
         }
         if (length > Duration.ofDays(LossLimits.WINDOW_DAYS_MAX).toMillis()) {
-            throw Values.bad("--since", since, "at most " + LossLimits.WINDOW_DAYS_MAX + "d, with --losses");
+            throw Values.bad(
+                    period.option(), period.text(), "at most " + LossLimits.WINDOW_DAYS_MAX + "d, with --losses");
         }
         LossStatement statement = session.call(
                 AccountingGrpc.getGetLossesMethod(),
                 GetLossesRequest.newBuilder()
                         .setTenant(session.tenant())
-                        .setStartMillis(Math.max(0, now - length))
-                        .setEndMillis(now)
+                        .setStartMillis(period.startMillis())
+                        .setEndMillis(period.endMillis())
                         .setLimit(rows.isEmpty() ? 0 : LossLimits.SHARES_MAX)
                         .build(),
                 PATIENCE);

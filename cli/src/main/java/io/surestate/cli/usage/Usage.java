@@ -1,37 +1,32 @@
 package io.surestate.cli.usage;
 
-import io.surestate.api.NameLists;
-import io.surestate.api.Words;
-import io.surestate.api.v1.AccountingGrpc;
-import io.surestate.api.v1.ListUsageRequest;
-import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.command.input.Durations;
 import io.surestate.command.input.Values;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Reports device-hours ({@code ssctl usage}). */
 @Command(
-        description = "Show the device-hours that tenants, users or jobs have held and used.",
+        description = "Show the device-hours and CPU hours that tenants, users or jobs have held and used.",
         footer = {
             "",
             "Examples:",
             "  ssctl usage --since 30d --by tenant",
+            "  ssctl usage --month last --by tenant,model --subtenants",
+            "  ssctl usage --start 2027-01-01 --by month,user",
             "  ssctl usage --since 7d --by job -o csv > week.csv",
             "  ssctl usage --losses --since 7d"
         })
@@ -48,19 +43,26 @@ public final class Usage extends ClusterCommand {
     enum Rows {
         TENANT,
         USER,
+        CLASS,
+        MODEL,
+        MONTH,
         JOB,
         NODE
     }
 
-    @Option(names = "--since", paramLabel = "DURATION", description = "Count this much time before now. Default: 30d.")
-    private String since = "30d";
+    @Mixin
+    private final PeriodOptions periodOptions = new PeriodOptions();
 
     @Option(
             names = "--by",
-            paramLabel = "tenant|user|job|node",
+            split = ",",
+            paramLabel = "KEY",
             description =
-                    "Print one row for each of these. Default: tenant. With --losses: job or node, for each cause.")
-    private @Nullable Rows by;
+                    "Print one row for each job, or for each combination of tenant, user, class, model and month. Default: tenant. With --losses: job or node, for each cause.")
+    private List<Rows> by = List.of();
+
+    @Option(names = "--subtenants", description = "Count the usage of a tenant also for each of its ancestors.")
+    private boolean subtenants;
 
     @Option(
             names = "--losses",
@@ -79,41 +81,26 @@ public final class Usage extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        long length = Durations.of("--since", since).toMillis();
-        long now = Ages.of(session.status()).nowMillis();
+        PeriodOptions.Period period = periodOptions.resolve(
+                Ages.of(session.status()).nowMillis(), context.caller().zone());
+        List<Rows> keys = by.stream().distinct().toList();
+        String given =
+                keys.stream().map(key -> key.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(","));
+        if (subtenants && (losses || keys.contains(Rows.JOB))) {
+            throw CliException.usage("--subtenants: given (expected: not with --losses or --by job)");
+        }
         if (losses) {
-            return new Losses(context, session, format).show(by, since, now);
+            return new Losses(context, session, format).show(given, period);
         }
-        if (by == Rows.NODE) {
-            throw Values.bad("--by", "node", "tenant, user or job; node only with --losses");
+        if (keys.contains(Rows.NODE) || (keys.contains(Rows.JOB) && keys.size() > 1)) {
+            throw Values.bad(
+                    "--by", given, "job, or any of tenant, user, class, model and month; node only with --losses");
         }
-        ListUsageRequest.Builder request = ListUsageRequest.newBuilder()
-                .setTenant(session.tenant())
-                .setStartMillis(Math.max(0, now - length))
-                .setEndMillis(now);
-        UsageTotals totals = new UsageTotals(UsageTotals.Grouping.valueOf(
-                Objects.requireNonNullElse(by, Rows.TENANT).name()));
-        boolean incomplete = false;
-        Map<String, List<String>> elsewhere = new TreeMap<>();
-        for (ListUsageResponse reply : session.pages(
-                AccountingGrpc.getListUsageMethod(),
-                page -> request.setPage(page).build(),
-                ListUsageResponse::getPage)) {
-            reply.getJobsList().forEach(totals::add);
-            session.forgetReplies();
-            incomplete |= reply.getIncomplete();
-            reply.getRemoteJobsList()
-                    .forEach(job -> elsewhere
-                            .computeIfAbsent(job.getRegion(), first -> new ArrayList<>())
-                            .add(job.getName()));
-        }
-        print(totals, incomplete);
-        elsewhere.forEach((region, jobs) -> context.err()
-                .println("Region " + region + " accounts for " + Words.counted(jobs.size(), "job") + " sent there ("
-                        + NameLists.of(jobs) + "); see ssctl --region " + region + " usage."));
-        if (incomplete) {
-            context.err().println("History limits may have removed jobs of this period; see ssctl cluster history.");
-        }
+        UsageTotals totals = new UsageTotals(keys.isEmpty() ? List.of(Rows.TENANT) : keys);
+        UsageReader reader = new UsageReader(session, period, totals);
+        reader.read(subtenants);
+        print(totals, reader.isIncomplete());
+        reader.notes().forEach(context.err()::println);
         return ExitCode.DONE;
     }
 

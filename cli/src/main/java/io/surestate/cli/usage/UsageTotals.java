@@ -2,6 +2,9 @@ package io.surestate.cli.usage;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.v1.JobUsage;
+import io.surestate.api.v1.UsageAmounts;
+import io.surestate.api.v1.UsageKey;
+import io.surestate.api.v1.UsageSum;
 import io.surestate.command.output.Table;
 import java.io.IOException;
 import java.util.Arrays;
@@ -14,8 +17,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sums the usage of jobs by some of their names, and formats the sums with the most device-hours held first. Not thread-safe. */
+/** Sums the usage of jobs by some of their names, and formats the sums by month and with the most device-hours held first. Not thread-safe. */
 final class UsageTotals {
+    private static final double MILLI = 1_000;
     private static final double SECONDS_PER_HOUR = 3_600;
     private static final double JOULES_PER_KWH = 3_600_000;
     private static final List<Figure> FIGURES = List.of(
@@ -24,63 +28,105 @@ final class UsageTotals {
             new Figure("USED", "deviceHoursUsed", job -> job.getDeviceSecondsUsed() / SECONDS_PER_HOUR),
             new Figure("CPU-HOURS", "cpuHours", job -> job.getCpuSeconds() / SECONDS_PER_HOUR),
             new Figure("KWH", "energyKwh", job -> job.getEnergyJoules() / JOULES_PER_KWH),
-            new Figure("CPU-KWH", "cpuEnergyKwh", job -> job.getCpuEnergyJoules() / JOULES_PER_KWH));
-
-    /** What one row is about. */
-    enum Grouping {
-        TENANT,
-        USER,
-        JOB
-    }
+            new Figure("CPU-KWH", "cpuEnergyKwh", job -> job.getCpuEnergyJoules() / JOULES_PER_KWH),
+            new Figure("CPU-HOURS-HELD", "cpuHoursHeld", job -> job.getCpuSecondsHeld() / SECONDS_PER_HOUR));
 
     private record Figure(String heading, String key, ToDoubleFunction<JobUsage> value) {}
 
-    private final Grouping by;
+    private final List<Usage.Rows> by;
     private final Map<List<String>, double[]> sums = new LinkedHashMap<>();
+    private List<Figure> figures = FIGURES;
 
-    UsageTotals(Grouping by) {
+    UsageTotals(List<Usage.Rows> by) {
         this.by = by;
     }
 
+    List<Usage.Rows> by() {
+        return by;
+    }
+
     private List<String> keys() {
-        return switch (by) {
-            case TENANT -> List.of("tenant");
-            case USER -> List.of("user");
-            case JOB -> List.of("job", "tenant", "user", "uid");
-        };
+        return by.contains(Usage.Rows.JOB)
+                ? List.of("job", "tenant", "user", "uid")
+                : by.stream().map(key -> key.name().toLowerCase(Locale.ROOT)).toList();
     }
 
     void add(JobUsage job) {
-        List<String> names = switch (by) {
-            case TENANT -> List.of(job.getTenant());
-            case USER -> List.of(job.getPrincipal());
-            case JOB -> List.of(job.getName(), job.getTenant(), job.getPrincipal(), job.getUid());
-        };
+        // A server that names no owner does not count the cores that were held either.
+        if (job.getOwner().isEmpty()) {
+            figures = FIGURES.subList(0, FIGURES.size() - 1);
+        }
+        String user = job.getOwner().isEmpty() ? job.getPrincipal() : job.getOwner();
+        add(
+                by.contains(Usage.Rows.JOB)
+                        ? List.of(job.getName(), job.getTenant(), user, job.getUid())
+                        : names(UsageKey.newBuilder()
+                                .setTenant(job.getTenant())
+                                .setUser(user)
+                                .build()),
+                job);
+    }
+
+    void add(UsageSum sum) {
+        UsageAmounts amounts = sum.getAmounts();
+        add(
+                names(sum.getKey()),
+                JobUsage.newBuilder()
+                        .setDeviceSecondsHeld(amounts.getDeviceMillisHeld() / MILLI)
+                        .setDeviceSecondsMeasured(amounts.getDeviceMillisMeasured() / MILLI)
+                        .setDeviceSecondsUsed(amounts.getDeviceMillisUsed() / MILLI)
+                        .setCpuSecondsHeld(amounts.getCpuMillisHeld() / MILLI)
+                        .setCpuSeconds(amounts.getCpuMillisUsed() / MILLI)
+                        .setEnergyJoules((double) amounts.getEnergyJoules())
+                        .setCpuEnergyJoules((double) amounts.getCpuEnergyJoules())
+                        .build());
+    }
+
+    private List<String> names(UsageKey key) {
+        return by.stream()
+                .map(column -> switch (column) {
+                    case TENANT -> key.getTenant();
+                    case USER -> key.getUser();
+                    case CLASS -> key.getJobClass();
+                    case MODEL -> key.getModel();
+                    case MONTH -> key.getMonth();
+                    case JOB, NODE -> throw new IllegalStateException("no sums by " + column);
+                })
+                .toList();
+    }
+
+    private void add(List<String> names, JobUsage usage) {
         double[] sum = sums.computeIfAbsent(names, first -> new double[FIGURES.size()]);
-        Arrays.setAll(sum, i -> sum[i] + FIGURES.get(i).value().applyAsDouble(job));
+        Arrays.setAll(sum, i -> sum[i] + FIGURES.get(i).value().applyAsDouble(usage));
     }
 
     private Stream<Map.Entry<List<String>, double[]>> rows() {
-        return sums.entrySet().stream().sorted(Comparator.comparingDouble(row -> -row.getValue()[0]));
+        int month = by.indexOf(Usage.Rows.MONTH);
+        return sums.entrySet().stream()
+                .sorted(Comparator.<Map.Entry<List<String>, double[]>, String>comparing(
+                                row -> month < 0 ? "" : row.getKey().get(month))
+                        .thenComparingDouble(row -> -row.getValue()[0])
+                        .thenComparingDouble(row -> -row.getValue()[FIGURES.size() - 1]));
     }
 
-    private static Stream<String> numbers(double[] figures, String format) {
-        return Arrays.stream(figures).mapToObj(figure -> String.format(Locale.ROOT, format, figure));
+    private Stream<String> numbers(double[] values, String format) {
+        return Arrays.stream(values, 0, figures.size()).mapToObj(figure -> String.format(Locale.ROOT, format, figure));
     }
 
     String table() {
         Table table = new Table(Stream.concat(
                         keys().stream().map(key -> key.toUpperCase(Locale.ROOT)),
-                        FIGURES.stream().map(Figure::heading))
+                        figures.stream().map(Figure::heading))
                 .toArray(String[]::new));
-        rows().forEach(row -> table.row(Stream.concat(row.getKey().stream(), numbers(row.getValue(), "%.2f"))
+        rows().forEach(row -> table.row(Stream.concat(
+                        row.getKey().stream().map(name -> name.isEmpty() ? "-" : name), numbers(row.getValue(), "%.2f"))
                 .toArray()));
         return table.toString();
     }
 
     String csv() {
         StringBuilder text =
-                new StringBuilder(line(keys().stream(), FIGURES.stream().map(Figure::key)));
+                new StringBuilder(line(keys().stream(), figures.stream().map(Figure::key)));
         rows().forEach(row -> text.append(line(row.getKey().stream().map(Csv::text), numbers(row.getValue(), "%.6f"))));
         return text.toString();
     }
@@ -96,8 +142,8 @@ final class UsageTotals {
             for (int i = 0; i < keys().size(); i++) {
                 out.writeStringField(keys().get(i), row.getKey().get(i));
             }
-            for (int i = 0; i < FIGURES.size(); i++) {
-                out.writeNumberField(FIGURES.get(i).key(), row.getValue()[i]);
+            for (int i = 0; i < figures.size(); i++) {
+                out.writeNumberField(figures.get(i).key(), row.getValue()[i]);
             }
             out.writeEndObject();
         }

@@ -42,6 +42,7 @@ public final class StepRuntime {
             "sinfo",
             "squeue",
             "srun",
+            "sreport",
             "sshare",
             "sstat");
 

@@ -5,7 +5,6 @@ import io.surestate.api.ConfigResources;
 import io.surestate.api.JobFilters;
 import io.surestate.api.NodeAccounts;
 import io.surestate.api.Roles;
-import io.surestate.api.SubmitterIds;
 import io.surestate.api.Text;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ClusterMeta;
@@ -46,10 +45,6 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private static final int ACCOUNTS_BYTES_MAX = 1 << 20;
 
-    /** These variables tell a job's partition, its submitter and its components, so lists keep them. */
-    private static final List<String> LISTED_VARIABLES =
-            List.of(JobFilters.PARTITION_VARIABLE, SubmitterIds.VARIABLE, "SLURM_HET_SIZE", "SLURM_JOB_NAME");
-
     private final Session session;
     private final Caller caller;
     private final JobLookup jobs;
@@ -70,7 +65,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         this.session = session;
         this.caller = context.caller();
         this.jobs = new JobLookup(session);
-        jobs.includeVariables(LISTED_VARIABLES);
+        jobs.includeVariables(JobFilters.LISTED_VARIABLES);
         this.localUser = caller.account().userName(context.environment());
         this.accounts = Optional.ofNullable(context.environment().get(NodeAccounts.VARIABLE))
                 .map(file -> readAccounts(context.caller(), file));

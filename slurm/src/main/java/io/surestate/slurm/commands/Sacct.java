@@ -18,6 +18,7 @@ import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobJson;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.PurgedJobs;
 import io.surestate.slurm.job.TimeWindow;
 import io.surestate.slurm.job.steps.StepAccounting;
 import io.surestate.slurm.job.steps.StepId;
@@ -79,7 +80,7 @@ final class Sacct extends SlurmCommand {
                 table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
             }
             Iterator<List<JobRecord>> parts = Iterators.transform(
-                    select(options, cluster),
+                    select(options, session, cluster),
                     rows -> columns.sort(rows.filter(wanted).toList(), List.of("JobID")));
             if (options.has("json")) {
                 printJson(parts, columns, cluster);
@@ -135,7 +136,7 @@ final class Sacct extends SlurmCommand {
     }
 
     /** Returns the lines in at least one part. A part replaces the one before in memory. */
-    private Iterator<Stream<JobRecord>> select(SlurmOptions options, ClusterQueries cluster) {
+    private Iterator<Stream<JobRecord>> select(SlurmOptions options, Session session, ClusterQueries cluster) {
         TimeWindow window = TimeWindow.of(
                 options, context.time().instant().atZone(context.caller().zone()));
         if (options.has("verbose")) {
@@ -163,6 +164,13 @@ final class Sacct extends SlurmCommand {
                         true))
                 .map(jobs -> List.of(jobs).iterator())
                 .orElseGet(() -> new HistoryParts(cluster, selection.filter().forServer(), window));
+        if (!options.has("jobs") || !selection.unknown().isEmpty()) {
+            PurgedJobs purged = new PurgedJobs(
+                    session.status().getMeta().getHistoryMarks(),
+                    context.caller().zone());
+            (options.has("jobs") ? purged.amongIds(selection.unknown()) : purged.inWindow(window))
+                    .ifPresent(warning -> context.err().println("sacct: warning: " + warning));
+        }
         boolean byIdAlone = options.has("jobs") && !options.has("state");
         return Iterators.transform(
                 parts,

@@ -12,18 +12,20 @@ import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.Tres;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.MeasuredJob;
+import io.surestate.slurm.job.TresUsage;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** Compares what a job used with what it held. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {"Compare the CPU time and memory that a job used with what it held."},
+        description = {"Compare the CPU time, memory and GPUs that a job used with what it held."},
         footer = {"", "Examples:", "  ssctl slurm seff 17"})
 final class Seff extends SlurmCommand {
     static final OptionSyntax SYNTAX = new OptionSyntax("debug|d");
@@ -76,7 +78,35 @@ final class Seff extends SlurmCommand {
             lines.add("Memory Utilized: " + size(peak));
             lines.add("Memory Efficiency: " + percent(peak, held.memoryBytes()) + " of " + size(held.memoryBytes()));
         }
+        if (held.gpus() > 0) {
+            lines.addAll(gpus(TresUsage.of(record, job.tasks()), held.gpus(), elapsed));
+        }
         return String.join("\n", lines) + "\n";
+    }
+
+    /** The efficiency is that of the time in which the use of the GPUs was known. */
+    private static List<String> gpus(List<TresUsage.Used> tasks, long gpus, long elapsedMillis) {
+        List<TresUsage.Used> measured =
+                tasks.stream().filter(TresUsage.Used::hasGpuUse).toList();
+        if (measured.isEmpty()) {
+            return List.of("GPUs: " + gpus, "GPU Efficiency not available: their use has not been measured.");
+        }
+        ToLongFunction<TresUsage.Used> known =
+                task -> task.gpus() * task.usage().getDeviceMeasuredMillis();
+        long used = measured.stream()
+                .mapToLong(task -> known.applyAsLong(task) * task.usage().getDeviceUseMilli() / 1_000)
+                .sum();
+        long peak = measured.stream()
+                .mapToLong(task -> task.usage().getDeviceMemoryPeakBytes())
+                .max()
+                .orElse(0);
+        return List.of(
+                "GPUs: " + gpus,
+                "GPU Utilized: " + SlurmText.duration(used),
+                "GPU Efficiency: "
+                        + percent(used, measured.stream().mapToLong(known).sum()) + " of "
+                        + SlurmText.duration(gpus * elapsedMillis) + " GPU-walltime",
+                "GPU Memory Utilized: " + size(peak) + " on the fullest GPU");
     }
 
     private static String percent(long part, long whole) {

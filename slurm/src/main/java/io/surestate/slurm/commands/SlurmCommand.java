@@ -23,6 +23,7 @@ abstract class SlurmCommand implements Callable<Integer> {
             "scancel", " [job[.step]...]",
             "scontrol", " [command]",
             "sacctmgr", " show entity [conditions...]",
+            "sreport", " entity report [conditions...]",
             "seff", " job");
 
     final CliContext context;

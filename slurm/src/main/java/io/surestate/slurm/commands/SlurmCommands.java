@@ -26,6 +26,7 @@ public final class SlurmCommands {
         commands.put("scontrol", () -> new Scontrol(context, connection));
         commands.put("sacctmgr", () -> new Sacctmgr(context, connection));
         commands.put("sshare", () -> new Sshare(context, connection));
+        commands.put("sreport", () -> new Sreport(context, connection));
         commands.put("sstat", () -> new Sstat(context, connection));
         commands.put("seff", () -> new Seff(context, connection));
         return commands;

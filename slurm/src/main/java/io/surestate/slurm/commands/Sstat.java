@@ -14,6 +14,7 @@ import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.job.MeasuredJob;
 import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.job.TresUsage;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRow;
@@ -118,6 +119,8 @@ final class Sstat extends SlurmCommand {
                 "AveCPU",
                 "",
                 job -> ifMeasured(job.each(TaskUsage::getCpuMillis), times -> SlurmText.duration(mean(times))));
+        TresUsage.FIELDS.forEach(name ->
+                columns.add(name, "", 14, job -> TresUsage.field(name, TresUsage.of(job.record(), job.tasks()))));
         columns.add("ConsumedEnergy ConsumedEnergyRaw", "", 14, job -> {
             long joules = job.each(usage -> usage.getEnergyJoules() + usage.getCpuEnergyJoules())
                     .getSum();

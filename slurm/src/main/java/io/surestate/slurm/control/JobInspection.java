@@ -62,8 +62,12 @@ public record JobInspection(CliContext context, Connection connection) {
         }
         String script;
         try (Session session = connection.open()) {
-            TaskGroup group =
-                    find(new ClusterQueries(session, context), id).getSpec().getGroups(0);
+            Job job = find(new ClusterQueries(session, context), id);
+            if (job.getDetailsPurged()) {
+                throw CliException.refused(
+                        "NOT_FOUND: " + Names.message("job", id, "a job whose script is still in the history"));
+            }
+            TaskGroup group = job.getSpec().getGroups(0);
             script = BatchSupervisor.script(group)
                     .filter(text -> !BatchSupervisor.isAttached(group) && !text.equals(SbatchJob.SRUN_SCRIPT))
                     .orElseThrow(() -> CliException.refused("NOT_FOUND: "

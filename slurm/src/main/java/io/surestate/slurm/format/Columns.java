@@ -54,6 +54,11 @@ public final class Columns<T> {
         add(keys, heading, 10, value);
     }
 
+    /** Adds a field whose heading in a table of {@link AccountingTable} is not its name. */
+    public void addTitled(String name, String title, int width, Function<T, Object> value) {
+        byKey.put(normalize(name), new Column<>(title, title, width, value));
+    }
+
     /** Adds the fields of a part of each row. */
     public <P> void addAll(Columns<P> ofPart, Function<T, P> part) {
         ofPart.byKey.forEach((key, column) -> byKey.put(

@@ -14,9 +14,9 @@ public final class AccountingFields {
             "AdminComment AveCPU AveCPUFreq AveDiskRead AveDiskWrite AvePages AveRSS AveVMSize Container "
                     + "Layout MaxDiskRead MaxDiskReadNode MaxDiskReadTask MaxDiskWrite MaxDiskWriteNode MaxDiskWriteTask "
                     + "MaxPages MaxPagesNode MaxPagesTask MaxRSSTask MaxVMSize MaxVMSizeNode MaxVMSizeTask MinCPU MinCPUNode "
-                    + "MinCPUTask ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin SystemComment SystemCPU TRESUsageInAve "
-                    + "TRESUsageInMax TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMin TRESUsageInMinNode "
-                    + "TRESUsageInMinTask TRESUsageInTot TRESUsageOutAve TRESUsageOutMax TRESUsageOutMaxNode "
+                    + "MinCPUTask ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin SystemComment SystemCPU "
+                    + "TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMinNode "
+                    + "TRESUsageInMinTask TRESUsageOutAve TRESUsageOutMax TRESUsageOutMaxNode "
                     + "TRESUsageOutMaxTask TRESUsageOutTot UserCPU";
 
     /** These are the fields of Slurm's {@code --long}. */
@@ -34,7 +34,8 @@ public final class AccountingFields {
             + "ExitCode GID Group JobID JobIDRaw JobName MaxRSS MaxRSSNode NCPUS NNodes NodeList NTasks Partition "
             + "Planned PlannedCPU PlannedCPURAW Priority QOS Reason ReqCPUS ReqMem ReqNodes ReqTRES Reservation "
             + "Reserved Restarts ResvCPU ResvCPURAW Start State StdErr StdOut Submit SurestateName Suspended Timelimit "
-            + "TimelimitRaw TotalCPU UID User WCKey WorkDir";
+            + "TimelimitRaw TotalCPU "
+            + "TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot UID User WCKey WorkDir";
 
     private static final int PER_LINE = 4;
 

@@ -75,6 +75,7 @@ public final class JobColumns {
                 "STATE",
                 row -> row.state() == SlurmState.COMPLETING ? SlurmState.RUNNING : row.state());
         columns.add(AccountingFields.EMPTY, "", row -> "");
+        TresUsage.FIELDS.forEach(name -> columns.add(name, "", 14, row -> TresUsage.field(name, row.usageByTask())));
         columns.add("MaxRSSNode", "", row -> row.nodeOfMemoryPeak().orElse(""));
         columns.add(
                 "ConsumedEnergy",

@@ -276,6 +276,10 @@ public final class JobRecord {
                 : tasks().stream().filter(Task::hasUsage).map(Task::getUsage).toList();
     }
 
+    List<TresUsage.Used> usageByTask() {
+        return isEarlierRun() ? List.of() : TresUsage.of(this, tasks());
+    }
+
     Optional<String> nodeOfMemoryPeak() {
         return tasks().stream()
                 .filter(task -> !isEarlierRun() && task.getUsage().getMeasuredMillis() > 0)

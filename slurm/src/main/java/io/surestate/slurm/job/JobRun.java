@@ -1,6 +1,7 @@
 package io.surestate.slurm.job;
 
 import io.surestate.api.Terminations;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Termination;
@@ -30,10 +31,12 @@ public record JobRun(
         int attempt = 1;
         long submit = job.getCreatedMillis();
         long start = 0;
+        long allocated = 0;
         JobEvent cause = JobEvent.getDefaultInstance();
         Optional<JobEvent> finish = Optional.empty();
         for (JobEvent event : events) {
             switch (event.getKind()) {
+                case JOB_EVENT_KIND_ALLOCATED -> allocated = event.getTimeMillis();
                 case JOB_EVENT_KIND_STARTED -> start = start == 0 ? event.getTimeMillis() : start;
                 case JOB_EVENT_KIND_TASK_FAILED,
                         JOB_EVENT_KIND_NODE_LOST,
@@ -51,7 +54,7 @@ public record JobRun(
                             event.getAttempt() - 1,
                             finish.isPresent() ? SlurmState.atEnd(end) : SlurmState.beforeRestart(end),
                             submit,
-                            start,
+                            startOf(start, allocated, end),
                             finish.orElse(event).getTimeMillis(),
                             end));
                     attempt = event.getAttempt();
@@ -73,10 +76,22 @@ public record JobRun(
                 Integer.MAX_VALUE,
                 state,
                 submit,
-                state == SlurmState.PENDING ? 0 : start,
+                state == SlurmState.PENDING
+                        ? 0
+                        : startOf(
+                                start,
+                                job.getStatus().getAllocatedMillis(),
+                                state.isFinal() ? job.getStatus().getTermination() : Termination.getDefaultInstance()),
                 job.getStatus().getFinishedMillis(),
                 Termination.getDefaultInstance()));
         return runs;
+    }
+
+    /** A program that fails before its agent has reported it as running has no start, although it ran. */
+    private static long startOf(long startedMillis, long allocatedMillis, Termination end) {
+        boolean ran = List.of(EndCode.END_CODE_NONZERO_EXIT, EndCode.END_CODE_SIGNALLED, EndCode.END_CODE_OUT_OF_MEMORY)
+                .contains(end.getCode());
+        return startedMillis == 0 && ran ? allocatedMillis : startedMillis;
     }
 
     /** Returns the run of the elements of an array that have no job. */

@@ -12,6 +12,7 @@ import io.surestate.command.input.Values;
 import io.surestate.command.job.JobIds;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ public final class JobSelection {
     private final ClusterQueries cluster;
     private final SlurmOptions options;
     private final OptionFilter filter;
+    private final List<String> unknown = new ArrayList<>();
 
     public JobSelection(ClusterQueries cluster, SlurmOptions options) {
         this.cluster = cluster;
@@ -82,8 +84,16 @@ public final class JobSelection {
             if (job.isEmpty() && !SLURM_ID.matcher(JobNumbers.of(id)).matches()) {
                 throw Values.bad("job", id, "an id such as 17 or 17_3, or the name that ssctl shows");
             }
+            if (job.isEmpty()) {
+                unknown.add(id);
+            }
         });
         return withElements(found.values().stream().flatMap(Optional::stream), finishedElements);
+    }
+
+    /** Returns the ids for which {@link #byId} has found no job. */
+    public List<String> unknown() {
+        return List.copyOf(unknown);
     }
 
     /** Returns the jobs as {@link #byId} does, but if there is only one id, its job must exist. */

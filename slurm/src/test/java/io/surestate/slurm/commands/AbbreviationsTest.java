@@ -27,6 +27,7 @@ class AbbreviationsTest {
             Map.entry("seff", Seff.SYNTAX),
             Map.entry("sinfo", Sinfo.SYNTAX),
             Map.entry("squeue", Squeue.SYNTAX),
+            Map.entry("sreport", Sreport.SYNTAX),
             Map.entry("sshare", Sshare.SYNTAX),
             Map.entry("sstat", Sstat.SYNTAX));
 

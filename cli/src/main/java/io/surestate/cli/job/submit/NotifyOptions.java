@@ -21,7 +21,7 @@ final class NotifyOptions {
             names = "--notify-on",
             paramLabel = "EVENT",
             split = ",",
-            description = "When to call it: start, end, fail or stall. Default: end.")
+            description = "When to call it: start, end, fail, stall or idle. Default: end.")
     private List<String> events = List.of();
 
     void applyTo(JobSpec.Builder spec) {
@@ -38,8 +38,9 @@ final class NotifyOptions {
             case "start" -> NotifyOn.NOTIFY_ON_START;
             case "end" -> NotifyOn.NOTIFY_ON_END;
             case "fail" -> NotifyOn.NOTIFY_ON_FAIL;
+            case "idle" -> NotifyOn.NOTIFY_ON_IDLE;
             case "stall" -> NotifyOn.NOTIFY_ON_STALL;
-            default -> throw Values.bad("--notify-on", word, "start, end, fail or stall");
+            default -> throw Values.bad("--notify-on", word, "start, end, fail, stall or idle");
         };
     }
 }

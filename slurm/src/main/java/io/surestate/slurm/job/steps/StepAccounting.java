@@ -18,8 +18,16 @@ public final class StepAccounting {
     private static final Set<String> OF_JOB = Set.of("account", "cluster");
 
     /** Usage is measured for the job as a whole, and shown on the line of its script too. */
-    private static final Set<String> OF_SCRIPT =
-            Set.of("maxrss", "maxrssnode", "totalcpu", "consumedenergy", "consumedenergyraw");
+    private static final Set<String> OF_SCRIPT = Set.of(
+            "maxrss",
+            "maxrssnode",
+            "totalcpu",
+            "consumedenergy",
+            "consumedenergyraw",
+            "tresusageinave",
+            "tresusageinmax",
+            "tresusageinmin",
+            "tresusageintot");
 
     /**
      * One line shows a job or one of its steps.
