@@ -12,6 +12,7 @@ import io.surestate.bench.job.JobListTime;
 import io.surestate.bench.job.JobLoad;
 import io.surestate.bench.job.ProcessLoad;
 import io.surestate.bench.job.QueueLoad;
+import io.surestate.bench.job.UsageYear;
 import io.surestate.bench.placement.GangBench;
 import io.surestate.bench.placement.PlacementBench;
 import io.surestate.bench.placement.PlacementMixes;
@@ -72,6 +73,7 @@ import picocli.CommandLine.Spec;
             Faults.class,
             ForecastCost.class,
             HistoryQueries.class,
+            UsageYear.class,
             IdleCost.class,
             ImageStart.class,
             JobListTime.class,

@@ -3,27 +3,18 @@ package io.surestate.bench.job;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Job;
 import io.surestate.bench.harness.BenchCluster;
-import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.harness.IntegerArgument;
 import io.surestate.bench.harness.SeededHistory;
 import io.surestate.bench.harness.ServerRestart;
-import io.surestate.cli.Invocation;
-import io.surestate.command.Caller;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
@@ -114,39 +105,7 @@ public final class HistoryQueries implements Callable<Integer> {
         entry.addCommandsBuilder().getCancelJobBuilder().setTenant("default").setJob("job-" + job);
     }
 
-    private static long lines(String server, String command) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int code = new Invocation(
-                        InputStream.nullInputStream(),
-                        out,
-                        System.err,
-                        Map.of("SSCTL_SERVER", server),
-                        false,
-                        () -> false,
-                        Caller.SELF)
-                .run(command.split(" ", -1));
-        if (code != 0) {
-            throw new BenchmarkFailed(command + ": exit code " + code);
-        }
-        return out.toString(StandardCharsets.UTF_8).lines().count();
-    }
-
     private void time(String server, String what, IntFunction<String> options) {
-        double[] seconds = new double[RUNS];
-        long lines = 0;
-        for (int run = 0; run < RUNS; run++) {
-            long began = System.nanoTime();
-            lines = lines(server, "slurm sacct -nX " + options.apply(run));
-            seconds[run] = (System.nanoTime() - began) / 1e9;
-        }
-        Arrays.sort(seconds);
-        System.out.printf(
-                Locale.ROOT,
-                "%d jobs, %s: %d lines, median %.3f s, longest %.3f s%n",
-                jobs,
-                what,
-                lines,
-                seconds[RUNS / 2],
-                seconds[RUNS - 1]);
+        CommandTimes.print(jobs + " jobs, " + what, server, RUNS, run -> "slurm sacct -nX " + options.apply(run));
     }
 }

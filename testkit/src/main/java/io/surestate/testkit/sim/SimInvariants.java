@@ -43,6 +43,7 @@ final class SimInvariants {
 
     private final SimWorld world;
     private final AppliedHistory history = new AppliedHistory();
+    private final SimUsage usage = new SimUsage();
     private final EntryRules rules = new EntryRules();
     private final RequestRules requests = new RequestRules();
     private final LedgerRules ledger = new LedgerRules();
@@ -135,6 +136,7 @@ final class SimInvariants {
         if (entry.changes().stream().anyMatch(SimInvariants::isActivity)) {
             activeMillis = world.events().nowMillis();
         }
+        usage.add(entry);
         world.results().applied(entry);
         boolean fences = world.oracle().entry(entry.revision()).entry().stream()
                 .flatMap(logged -> logged.getCommandsList().stream())
@@ -325,6 +327,7 @@ final class SimInvariants {
     void checkEnds() {
         for (SimServer server : world.servers()) {
             StateView view = server.core().orElseThrow().applyLoop().views().newest();
+            expectNone(usage.differs(server.core().orElseThrow()));
             for (Map.Entry<String, Job> submitted : history.submitted().entrySet()) {
                 Optional<Job> job = view.history().job(submitted.getKey());
                 expect(job.isPresent(), "job " + submitted.getKey() + " is not in the history of " + server.id());

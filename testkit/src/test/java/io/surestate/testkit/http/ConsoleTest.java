@@ -267,6 +267,7 @@ class ConsoleTest {
         browser.click("option[value='5m']");
         browser.awaitText("main", "over 1 s", "archive 0 ", "vision 96 ", "speech 240 ");
         browser.awaitText(".losses", "Work lost since the last checkpoint", "No demand");
+        browser.awaitText(".months", "vision", "speech");
         browser.screenshot("usage");
         browser.click("option[value=cores]");
         browser.awaitText("main", "vision 18 ");
