@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Sums the usage of jobs by some of their names, and formats the sums by month and with the most device-hours held first. Not thread-safe. */
@@ -127,8 +128,14 @@ final class UsageTotals {
     String csv() {
         StringBuilder text =
                 new StringBuilder(line(keys().stream(), figures.stream().map(Figure::key)));
-        rows().forEach(row -> text.append(line(row.getKey().stream().map(Csv::text), numbers(row.getValue(), "%.6f"))));
+        rows().forEach(row -> text.append(line(csvNames(row.getKey()), numbers(row.getValue(), "%.6f"))));
         return text.toString();
+    }
+
+    /** A month is no user's text, and so needs no protection. */
+    private Stream<String> csvNames(List<String> names) {
+        int month = by.indexOf(Usage.Rows.MONTH);
+        return IntStream.range(0, names.size()).mapToObj(i -> i == month ? names.get(i) : Csv.text(names.get(i)));
     }
 
     private static String line(Stream<String> names, Stream<String> figures) {

@@ -3,24 +3,21 @@ package io.surestate.slurm.report;
 import io.surestate.api.v1.UsageAmounts;
 import io.surestate.command.input.Values;
 import java.util.List;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** Lists the resources that sreport counts. */
 public enum ReportedTres {
-    CPU("cpu", UsageAmounts::getCpuMillisHeld),
-    GPU("gres/gpu", UsageAmounts::getDeviceMillisHeld);
+    CPU("cpu"),
+    GPU("gres/gpu");
 
     final String label;
-    private final ToLongFunction<UsageAmounts> millis;
 
-    ReportedTres(String label, ToLongFunction<UsageAmounts> millis) {
+    ReportedTres(String label) {
         this.label = label;
-        this.millis = millis;
     }
 
     long millis(UsageAmounts amounts) {
-        return millis.applyAsLong(amounts);
+        return this == CPU ? amounts.getCpuMillisHeld() : amounts.getDeviceMillisHeld();
     }
 
     /** Parses the value of {@code --tres}. */

@@ -71,15 +71,18 @@ final class CommandOffer {
     }
 
     private static List<String> words(ArgSpec value) {
-        return value.type().isEnum()
-                ? Arrays.stream(value.type().getEnumConstants())
-                        .map(word -> String.valueOf(word).toLowerCase(Locale.ROOT))
-                        .toList()
-                : Stream.concat(
-                                Stream.of("VALUE"),
-                                Stream.ofNullable(value.completionCandidates())
-                                        .flatMap(words -> StreamSupport.stream(words.spliterator(), false)))
-                        .toList();
+        // An option that takes a list of constants also takes each alone.
+        Stream<String> constants = Stream.of(value.auxiliaryTypes())
+                .filter(Class::isEnum)
+                .flatMap(type -> Arrays.stream(type.getEnumConstants()))
+                .map(word -> String.valueOf(word).toLowerCase(Locale.ROOT));
+        Stream<String> others = Stream.concat(
+                Stream.of("VALUE"),
+                Stream.ofNullable(value.completionCandidates())
+                        .flatMap(words -> StreamSupport.stream(words.spliterator(), false)));
+        return (value.type().isEnum() ? constants : Stream.concat(constants, others))
+                .distinct()
+                .toList();
     }
 
     private static void arguments(String path, List<PositionalParamSpec> parameters, boolean hidden, Offer offer) {

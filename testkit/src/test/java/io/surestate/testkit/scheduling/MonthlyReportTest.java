@@ -63,7 +63,9 @@ class MonthlyReportTest {
             done("job run --tenant vision --name train --gpus 4 --env FAKE_RUN_MILLIS=1500 --wait -- train");
             String id = done("slurm sacct -anXP -S 2020-01-01 -o JobID").out().strip();
             List<CommandOutput> before = reports();
-            assertThat(before.get(0).out().lines()).hasSize(3).anyMatch(line -> line.contains(",research,"));
+            assertThat(before.get(0).out().lines())
+                    .hasSize(3)
+                    .anyMatch(line -> line.matches("[0-9]{4}-[0-9]{2},\"research\",\"FAKE-GPU\",.*"));
             assertThat(before.get(2).out())
                     .containsPattern("\\|research\\|\\|\\|gres/gpu\\|[1-9]")
                     .contains("|vision|anonymous|");
