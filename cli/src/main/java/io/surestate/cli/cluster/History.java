@@ -1,5 +1,7 @@
 package io.surestate.cli.cluster;
 
+import java.time.Duration;
+
 import io.surestate.api.Names;
 import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.AccountingGrpc;
@@ -48,6 +50,7 @@ import picocli.CommandLine.Option;
         })
 public final class History extends ClusterCommand {
     private static final String NONE = "none";
+    private static final long LONG_MILLIS = Duration.ofDays(3_653).toMillis();
 
     @Option(
             names = "--max-age",
@@ -164,7 +167,8 @@ public final class History extends ClusterCommand {
     }
 
     private static String kept(long millis) {
-        return millis == 0 ? "" : "; kept for " + Ages.length(millis) + " at that rate";
+        String length = millis > LONG_MILLIS ? "over ten years" : Ages.length(millis);
+        return millis == 0 ? "" : "; kept for " + length + " at that rate";
     }
 
     private static String size(ClusterMeta meta) {
