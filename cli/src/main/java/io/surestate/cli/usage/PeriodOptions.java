@@ -50,9 +50,10 @@ final class PeriodOptions {
     /**
      * Describes a period, which includes its start but not its end.
      *
+     * @param endsNow says that it reaches the present, which has moved on by the time that a server reads it
      * @param option is the option that has set its length, and the text is its value
      */
-    record Period(long startMillis, long endMillis, ZoneId zone, String option, String text) {}
+    record Period(long startMillis, long endMillis, boolean endsNow, ZoneId zone, String option, String text) {}
 
     /** Returns the period, which ends no later than now. */
     Period resolve(long nowMillis, ZoneId usual) {
@@ -60,7 +61,8 @@ final class PeriodOptions {
             throw CliException.usage("period: given twice (expected: one of --since, --month and --start)");
         }
         if (end.isPresent() && start.isEmpty()) {
-            throw CliException.usage("--end: without --start (expected: both)");
+            throw CliException.usage(
+                    "--end: without --start (expected: --start and --end, without --month or --since)");
         }
         ZonedDateTime now = Instant.ofEpochMilli(nowMillis)
                 .atZone(zone.map(PeriodOptions::zone).orElse(usual));
@@ -81,6 +83,7 @@ final class PeriodOptions {
         return new Period(
                 Math.max(0, nowMillis - Durations.of("--since", length).toMillis()),
                 nowMillis,
+                true,
                 now.getZone(),
                 "--since",
                 length);
@@ -88,11 +91,15 @@ final class PeriodOptions {
 
     private static Period checked(long startMillis, long endMillis, ZonedDateTime now, String option, String text) {
         long until = Math.min(endMillis, now.toInstant().toEpochMilli());
+        if (startMillis >= now.toInstant().toEpochMilli()) {
+            throw Values.bad(option, text, "a period that has begun");
+        }
         if (startMillis >= until || until <= 1) {
-            throw Values.bad(option, text, "a start before the end and before now, and an end after 1970");
+            throw Values.bad(option, text, until <= 1 ? "a period after 1970" : "a time before --end");
         }
         // To the API, a start of 0 means that none is given.
-        return new Period(Math.max(1, startMillis), until, now.getZone(), option, text);
+        return new Period(
+                Math.max(1, startMillis), until, until == now.toInstant().toEpochMilli(), now.getZone(), option, text);
     }
 
     private static long millis(LocalDate day, ZoneId zone) {

@@ -62,7 +62,7 @@ final class UsageReader {
         ListUsageSumsRequest.Builder request = ListUsageSumsRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setStartMillis(period.startMillis())
-                .setEndMillis(period.endMillis())
+                .setEndMillis(period.endsNow() ? 0 : period.endMillis())
                 .setTimeZone(period.zone().getId())
                 .setSubtenants(subtenants);
         totals.by().forEach(key -> request.addBy(UsageDimension.valueOf("USAGE_DIMENSION_" + key.name())));
@@ -71,7 +71,7 @@ final class UsageReader {
         if (sums.getHasPeers()) {
             visitJobs(page -> {});
         }
-        incomplete = period.startMillis() < sums.getCompleteFromMillis();
+        incomplete = period.startMillis() < sums.getCompleteFromMillis() || sums.getApproximate();
         notes.addAll(UsageSums.caveats(sums, period.startMillis(), period.zone()));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.GetStatusResponse;
@@ -212,6 +213,35 @@ class ListingsTest {
         job.getJobBuilder().getSpecBuilder().setHeld(true);
         assertThat(printed("sacct -nP -a -o JobID")).isEmpty();
         assertThat(printed("sacct -nP -j 31 -o Eligible")).isEqualTo("Unknown");
+    }
+
+    @Test
+    void inStrictModeAJobThatWasCancelledWhileHeldIsFoundByItsState() {
+        beStrict();
+        job.getJobBuilder().getSpecBuilder().setHeld(true);
+        job.getJobBuilder()
+                .getStatusBuilder()
+                .clearStartedMillis()
+                .setPhase(JobPhase.JOB_PHASE_CANCELLED)
+                .setFinishedMillis(Samples.BIRTH + 9_000);
+
+        assertThat(printed("sacct -nPX -a -s CA -S @1 -E @10 -o JobID")).isEqualTo("31");
+        assertThat(printed("sacct -nPX -a -s CA -S @1 -E @8 -o JobID")).isEmpty();
+    }
+
+    @Test
+    void aJobThatFailedAtOnceRanFromItsAllocationForWholeSeconds() {
+        job.getJobBuilder()
+                .getStatusBuilder()
+                .clearStartedMillis()
+                .setPhase(JobPhase.JOB_PHASE_FAILED)
+                .setAllocatedMillis(Samples.BIRTH + 1_900)
+                .setFinishedMillis(Samples.BIRTH + 3_100)
+                .getTerminationBuilder()
+                .setCode(EndCode.END_CODE_NONZERO_EXIT)
+                .setExitCode(1);
+
+        assertThat(printed("sacct -nP -j 31 -o State,ElapsedRaw")).isEqualTo("FAILED|2");
     }
 
     @Test

@@ -79,13 +79,13 @@ final class Seff extends SlurmCommand {
             lines.add("Memory Efficiency: " + percent(peak, held.memoryBytes()) + " of " + size(held.memoryBytes()));
         }
         if (held.gpus() > 0) {
-            lines.addAll(gpus(TresUsage.of(record, job.tasks()), held.gpus(), elapsed));
+            lines.addAll(gpus(TresUsage.of(record, job.tasks()), held.gpus()));
         }
         return String.join("\n", lines) + "\n";
     }
 
     /** The efficiency is that of the time in which the use of the GPUs was known. */
-    private static List<String> gpus(List<TresUsage.Used> tasks, long gpus, long elapsedMillis) {
+    private static List<String> gpus(List<TresUsage.Used> tasks, long gpus) {
         List<TresUsage.Used> measured =
                 tasks.stream().filter(TresUsage.Used::hasGpuUse).toList();
         if (measured.isEmpty()) {
@@ -96,6 +96,7 @@ final class Seff extends SlurmCommand {
         long used = measured.stream()
                 .mapToLong(task -> known.applyAsLong(task) * task.usage().getDeviceUseMilli() / 1_000)
                 .sum();
+        long offered = measured.stream().mapToLong(known).sum();
         long peak = measured.stream()
                 .mapToLong(task -> task.usage().getDeviceMemoryPeakBytes())
                 .max()
@@ -103,9 +104,8 @@ final class Seff extends SlurmCommand {
         return List.of(
                 "GPUs: " + gpus,
                 "GPU Utilized: " + SlurmText.duration(used),
-                "GPU Efficiency: "
-                        + percent(used, measured.stream().mapToLong(known).sum()) + " of "
-                        + SlurmText.duration(gpus * elapsedMillis) + " GPU-walltime",
+                "GPU Efficiency: " + percent(used, offered) + " of " + SlurmText.duration(offered)
+                        + " measured GPU-walltime",
                 "GPU Memory Utilized: " + size(peak) + " on the fullest GPU");
     }
 

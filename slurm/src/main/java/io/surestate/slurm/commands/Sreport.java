@@ -11,13 +11,17 @@ import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
 import io.surestate.command.job.UsageSums;
+import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.report.ReportRequest;
 import io.surestate.slurm.report.UsageReport;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
@@ -54,6 +58,12 @@ final class Sreport extends SlurmCommand {
         ReportRequest request = ReportRequest.parse(
                 operands.subList(2, operands.size()),
                 context.time().instant().atZone(context.caller().zone()));
+        options.get("cluster")
+                .or(() -> Optional.ofNullable(request.conditions().get("clusters")))
+                .filter(names -> Collections.disjoint(Values.list(names), List.of(SlurmConfig.CLUSTER_NAME, "all")))
+                .ifPresent(names -> {
+                    throw Values.bad("cluster", names, SlurmConfig.CLUSTER_NAME + ", the only one that it reports on");
+                });
         UsageReport report = new UsageReport(options, request);
         try (Session session = connection.open()) {
             ListUsageSumsResponse sums = UsageSums.read(

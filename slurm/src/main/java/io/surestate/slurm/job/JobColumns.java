@@ -206,10 +206,10 @@ public final class JobColumns {
     }
 
     private void times(LongFunction<String> duration, String unknown) {
-        columns.add("M TimeUsed Elapsed RunTime", "TIME", row -> duration.apply(row.elapsedMillis(now.getAsLong())));
-        columns.add("ElapsedRaw", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000);
-        columns.add("CPUTime", "", row -> duration.apply(row.elapsedMillis(now.getAsLong()) * cpus(row)));
-        columns.add("CPUTimeRAW", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000 * cpus(row));
+        columns.add("M TimeUsed Elapsed RunTime", "TIME", row -> duration.apply(elapsed(row)));
+        columns.add("ElapsedRaw", "", row -> elapsed(row) / 1_000);
+        columns.add("CPUTime", "", row -> duration.apply(elapsed(row) * cpus(row)));
+        columns.add("CPUTimeRAW", "", row -> elapsed(row) / 1_000 * cpus(row));
         columns.add("l Timelimit", "TIME_LIMIT", row -> limit(row) == 0 ? "UNLIMITED" : duration.apply(limit(row)));
         columns.add(
                 "L TimeLeft",
@@ -258,6 +258,14 @@ public final class JobColumns {
                                 : row.run().endMillis(),
                         zone,
                         unknown));
+    }
+
+    /** As in Slurm, that of a run which has ended is the difference of the times that are printed. */
+    private long elapsed(JobRecord row) {
+        JobRun run = row.run();
+        return run.startMillis() == 0 || run.endMillis() == 0
+                ? row.elapsedMillis(now.getAsLong())
+                : Math.max(0, run.endMillis() / 1_000 - run.startMillis() / 1_000) * 1_000;
     }
 
     /** Returns the energy of devices and CPUs, or empty if neither was measured. */

@@ -21,7 +21,7 @@ public record PurgedJobs(HistoryMarks marks, ZoneId zone) {
     }
 
     public Optional<String> inWindow(TimeWindow window) {
-        return window.startMillis() < marks.getPurgedMillis()
+        return window.startMillis() < marks.getPurgedMillis() && window.endMillis() >= marks.getPurgedFromMillis()
                 ? Optional.of("jobs of this period were purged; " + extent())
                 : Optional.empty();
     }

@@ -67,11 +67,13 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
         return run.startMillis() != 0 && run.startMillis() <= endMillis;
     }
 
-    /** Returns whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. */
+    /** Returns whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. A final state needs no eligibility. */
     public boolean containsEligible(JobRecord row) {
-        return !row.job().getStatus().getDeferred()
-                && row.eligibleMillis() != 0
-                && contains(row.run(), row.eligibleMillis());
+        boolean endedAsAsked = states.stream().anyMatch(state -> state.isFinal() && wasIn(state, row.run(), 0));
+        return endedAsAsked
+                || (!row.job().getStatus().getDeferred()
+                        && row.eligibleMillis() != 0
+                        && contains(row.run(), row.eligibleMillis()));
     }
 
     private boolean contains(JobRun run, long queuedMillis) {

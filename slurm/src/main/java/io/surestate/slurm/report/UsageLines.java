@@ -96,22 +96,37 @@ final class UsageLines {
                 new ArrayList<>(wanted.isEmpty() && ofAllUsers && !users.isEmpty() ? List.of(total()) : List.of());
         byPath.forEach((path, below) -> {
             String account = path.substring(path.lastIndexOf(' ') + 1);
-            String indent = " ".repeat(request.has("tree") ? path(account).size() : 0);
+            String indent = " ".repeat(request.has("tree") ? depth(account, wanted) : 0);
             if (ofAllUsers) {
                 lines.add(merged(indent + account, "", below));
             }
             below.stream()
                     .filter(user -> user.account().equals(account))
                     .forEach(user -> lines.add(
-                            new Line((indent.isEmpty() ? "" : indent + " ") + account, user.user(), user.parts())));
+                            new Line((request.has("tree") ? indent + " " : "") + account, user.user(), user.parts())));
         });
         return lines;
     }
 
+    /** Counts from the root, or from the first of the wanted accounts on the path. */
+    private int depth(String account, List<String> wanted) {
+        return wanted.isEmpty()
+                ? path(account).size()
+                : (int) path(account).stream()
+                                .dropWhile(name -> !wanted.contains(name))
+                                .count()
+                        - 1;
+    }
+
     /** Returns a line for each user of each account, the largest first. With {@code Group}, a user's accounts are one line. */
     List<Line> byUser(ReportedTres order) {
+        // As in Slurm, these reports leave out the accounts below those that are named.
+        List<String> wanted = accounts();
+        List<Line> own = users.stream()
+                .filter(line -> wanted.isEmpty() || wanted.contains(line.account()))
+                .toList();
         Stream<Line> lines = request.has("group")
-                ? users.stream()
+                ? own.stream()
                         .collect(Collectors.groupingBy(Line::user, TreeMap::new, Collectors.toList()))
                         .entrySet()
                         .stream()
@@ -119,16 +134,16 @@ final class UsageLines {
                                 user.getValue().stream().map(Line::account).collect(Collectors.joining(", ")),
                                 user.getKey(),
                                 user.getValue()))
-                : users.stream();
+                : own.stream();
         return lines.sorted(Comparator.comparingLong(line -> -line.sum(order::millis)))
                 .toList();
     }
 
     int topCount() {
         String text = request.conditions().getOrDefault("topcount", Integer.toString(TOP_DEFAULT));
-        if (!text.matches("[1-9][0-9]{0,8}")) {
-            throw Values.bad("TopCount", text, "a positive number");
+        if (!text.matches("-1|[1-9][0-9]{0,8}")) {
+            throw Values.bad("TopCount", text, "a positive number, or -1 for all");
         }
-        return Integer.parseInt(text);
+        return text.equals("-1") ? Integer.MAX_VALUE : Integer.parseInt(text);
     }
 }

@@ -12,11 +12,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints one report of sreport. Single use. */
 public final class UsageReport {
     private static final String RULE = "-".repeat(80);
-    private static final int FIGURE_WIDTH_MIN = 9;
+    private static final int FIGURE_WIDTH_MIN = 8;
 
     /** Lists the reports. */
     public enum Kind {
@@ -46,6 +47,12 @@ public final class UsageReport {
      * @param parents has the parent of each tenant that has one
      */
     public void print(Kind kind, ListUsageSumsResponse sums, Map<String, String> parents, PrintStream out) {
+        if (kind == Kind.UTILIZATION) {
+            Stream.of("accounts", "users").filter(request::has).forEach(name -> {
+                throw Values.bad(
+                        "condition", name, "none that selects jobs, since the capacity is that of the whole cluster");
+            });
+        }
         UsageLines all = new UsageLines(request, sums.getSumsList(), parents);
         List<UsageLines.Line> lines = switch (kind) {
             case UTILIZATION -> List.of(all.total());
@@ -72,7 +79,8 @@ public final class UsageReport {
             case UTILIZATION -> "Cluster Utilization " + request.period();
             case ACCOUNT_BY_USER -> "Cluster/Account/User Utilization " + period;
             case USER_BY_ACCOUNT -> "Cluster/User/Account Utilization " + period;
-            case TOP_USERS -> "Top " + all.topCount() + " Users " + period;
+            case TOP_USERS ->
+                "Top " + (all.topCount() == Integer.MAX_VALUE ? "ALL" : all.topCount()) + " Users " + period;
         };
     }
 
@@ -84,23 +92,22 @@ public final class UsageReport {
             case ACCOUNT_BY_USER -> "Cluster,Accounts,Login,Proper," + used;
             case USER_BY_ACCOUNT, TOP_USERS -> "Cluster,Login,Proper,Accounts," + used;
         };
-        List<String> names = List.of(
-                "Accounts",
-                "Allocated",
-                "Cluster",
-                "Down",
-                "Energy",
-                "Idle",
-                "Login",
-                "Planned",
-                "PlannedDown",
-                "Proper",
-                "Reported",
-                "TresName",
-                "Used");
-        return Values.list(request.conditions().getOrDefault("format", usual)).stream()
-                .map(item -> ReportRequest.complete("format field", item.replaceFirst("%.*", ""), names)
-                        + item.replaceFirst("^[^%]*", ""))
+        List<String> names = kind == Kind.UTILIZATION
+                ? List.of(
+                        "Allocated",
+                        "Cluster",
+                        "Down",
+                        "Idle",
+                        "Planned",
+                        "PlannedDown",
+                        "Reported",
+                        "Reserved",
+                        "TresName")
+                : List.of("Accounts", "Cluster", "Energy", "Login", "Proper", "TresName", "Used");
+        return Stream.of(request.conditions().getOrDefault("format", usual).split(",", -1))
+                .map(item -> item.split("(?=%-?[0-9]{1,4}$)", 2))
+                .map(parts ->
+                        ReportRequest.complete("format field", parts[0], names) + (parts.length == 2 ? parts[1] : ""))
                 .collect(Collectors.joining(","));
     }
 
@@ -141,6 +148,7 @@ public final class UsageReport {
         share.accept("PlannedDown=PLND Down", Shares::off);
         share.accept("Idle", shares -> shares.reported() - shares.allocated() - shares.down() - shares.off());
         share.accept("Planned", shares -> 0);
+        share.accept("Reserved=Planned", shares -> 0);
         share.accept("Reported", Shares::reported);
         return columns;
     }

@@ -98,6 +98,16 @@ class UsageReportTest {
     }
 
     @Test
+    void onlyTheReportByAccountIncludesTheAccountsBelowThoseNamed() {
+        assertThat(report(UsageReport.Kind.TOP_USERS, "-nP -t hours accounts=lab topcount=-1 format=l,a,p,u"))
+                .containsExactly("ada|lab||10");
+        assertThat(report(UsageReport.Kind.ACCOUNT_BY_USER, "-nP accounts=lab tree format=a"))
+                .containsExactly("lab", " lab", " vision", "  vision", "  vision");
+        assertThatThrownBy(() -> report(UsageReport.Kind.UTILIZATION, "accounts=lab"))
+                .hasMessageContaining("whole cluster");
+    }
+
+    @Test
     void thePeriodIsYesterdayOrWholeHours() {
         assertThat(ReportRequest.parse(List.of(), NOW).period()).isEqualTo("2027-04-01T00:00:00 - 2027-04-01T23:59:59");
         assertThat(ReportRequest.parse(List.of("Start=08:29", "End=09:31"), NOW).period())
@@ -105,7 +115,17 @@ class UsageReportTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-t days", "-T mem", "topcount=0", "wckeys=a", "format=x", "start=soon"})
+    @ValueSource(
+            strings = {
+                "-t days",
+                "-T mem",
+                "format=",
+                "format=used%x",
+                "topcount=0",
+                "wckeys=a",
+                "format=x",
+                "start=soon"
+            })
     void whatItCannotReportIsRefused(String line) {
         assertThatThrownBy(() -> report(UsageReport.Kind.TOP_USERS, line)).hasMessageContaining("(expected: ");
     }

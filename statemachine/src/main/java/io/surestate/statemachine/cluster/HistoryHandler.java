@@ -83,8 +83,12 @@ public final class HistoryHandler {
             marks.setTrimmed(command.getTrimmed()).setTrimmedMillis(Math.max(marks.getTrimmedMillis(), ended));
         } else if (command.getLastId().isEmpty()) {
             // The command was made before the level was raised.
-            marks.mergeFrom(firstMarks(txn));
+            marks.mergeFrom(firstMarks(txn)).clearPurgedFromMillis();
         } else {
+            marks.setPurgedFromMillis(
+                    marks.getPurgedId().isEmpty()
+                            ? command.getCreatedMillis()
+                            : Math.min(marks.getPurgedFromMillis(), command.getCreatedMillis()));
             marks.setPurgedMillis(Math.max(marks.getPurgedMillis(), ended))
                     .setPurgedId(Collections.max(List.of(marks.getPurgedId(), command.getLastId())));
         }

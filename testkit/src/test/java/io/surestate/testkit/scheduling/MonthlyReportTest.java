@@ -85,6 +85,9 @@ class MonthlyReportTest {
             assertThat(reports()).isEqualTo(before);
             assertThat(done("slurm sacct -j " + id).err()).contains("job " + id + " was purged");
             assertThat(done("slurm sacct -j 99999999").err()).isEmpty();
+            assertThat(done("slurm sacct -S 2020-01-01").err()).contains("jobs of this period were purged");
+            assertThat(done("slurm sacct -S 2020-01-01 -E 2020-02-01").err()).isEmpty();
+            assertThat(done("usage --by job --month 2020-01").err()).isEmpty();
             assertThat(done("usage --by job").err()).contains("History limits may have removed");
             assertThat(done("cluster history").out())
                     .containsPattern("Records: +complete from .*; kept for ")

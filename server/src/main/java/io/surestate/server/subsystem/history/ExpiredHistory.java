@@ -71,6 +71,10 @@ final class ExpiredHistory {
                     && (excess > 0 || record.endedMillis() < endedBefore)
                     && !needed.contains(record)
                     && !isUnsummedCapacity(meta, record)) {
+                command.setCreatedMillis(
+                        command.getRowsCount() == 0
+                                ? record.createdMillis()
+                                : Math.min(command.getCreatedMillis(), record.createdMillis()));
                 command.addAllRows(record.rows())
                         .setLastId(record.id())
                         .setEndedMillis(Math.max(command.getEndedMillis(), record.endedMillis()))

@@ -73,9 +73,7 @@ final class SumsReport {
                 .filter(whole -> !whole.isEmpty())
                 .ifPresent(fromSums::add);
         for (ReportPeriod edge : padded.edges(Contribution.HALF_HOUR_MILLIS)) {
-            boolean hasRecords = edge.startMillis() >= marks.getPurgedMillis();
-            (hasRecords ? fromRecords : fromSums).add(edge);
-            approximate |= !hasRecords;
+            (edge.startMillis() >= marks.getPurgedMillis() ? fromRecords : fromSums).add(edge);
         }
     }
 
@@ -116,8 +114,13 @@ final class SumsReport {
     private void addStored(
             UsageDay day, long offsetMillis, long lengthMillis, UsageAmounts amounts, ReportPeriod period) {
         long from = day.getDay() * Contribution.DAY_MILLIS + offsetMillis;
-        if (amounts.getSerializedSize() > 0) {
-            groups.add(new Contribution(day.getAccount(), day.getKey(), from, from + lengthMillis, amounts), period);
+        // What the present half hour has, it has from before now.
+        long to = from < nowMillis ? Math.min(nowMillis, from + lengthMillis) : from + lengthMillis;
+        Contribution part = new Contribution(day.getAccount(), day.getKey(), from, to, amounts);
+        if (amounts.getSerializedSize() > 0 && part.overlaps(period.startMillis(), period.endMillis())) {
+            groups.add(part, period);
+            approximate |= day.getAccount() == UsageAccount.USAGE_ACCOUNT_JOBS
+                    && (from < period.startMillis() || to > period.endMillis());
         }
     }
 

@@ -160,7 +160,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
         try {
             ListUsageSumsResponse.Builder reply = query.answer(view, now, live.telemetry());
             if (view.state().meta().getFeatureLevel() < FeatureLevels.USAGE_SUMS
-                    && UsageReport.mayBeIncomplete(view, query.request().getStartMillis(), now)) {
+                    && UsageReport.mayBeIncomplete(view, query.request().getStartMillis(), now, now)) {
                 reply.setCompleteFromMillis(now);
             }
             return reply.build();

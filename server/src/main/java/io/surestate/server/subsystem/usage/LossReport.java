@@ -78,7 +78,7 @@ final class LossReport {
         readAllocations();
         return LossAccounting.of(nodes, new Demand(waits), startMillis, endMillis, tenant)
                 .statement(startMillis, endMillis, limit)
-                .setIncomplete(cut || UsageReport.mayBeIncomplete(view, startMillis, nowMillis))
+                .setIncomplete(cut || UsageReport.mayBeIncomplete(view, startMillis, endMillis, nowMillis))
                 .build();
     }
 

@@ -51,7 +51,7 @@ final class UsageReport {
     /** Looks at so many jobs of the window below a uid. Live and finished jobs are in one order, so one that ends between two pages counts once. */
     ListUsageResponse page(String tenant, String before, int size) {
         ListUsageResponse.Builder reply =
-                ListUsageResponse.newBuilder().setIncomplete(mayBeIncomplete(view, startMillis, nowMillis));
+                ListUsageResponse.newBuilder().setIncomplete(mayBeIncomplete(view, startMillis, endMillis, nowMillis));
         JobSearch search = jobsOf(view, tenant, startMillis, endMillis, before);
         int jobs = 0;
         while (!search.hasEnded()
@@ -91,11 +91,13 @@ final class UsageReport {
     }
 
     /** Without marks, deleted history is outside the window only if it went for its age, and older history than the window is left. */
-    static boolean mayBeIncomplete(StateView view, long startMillis, long nowMillis) {
+    static boolean mayBeIncomplete(StateView view, long startMillis, long endMillis, long nowMillis) {
         ClusterMeta meta = view.state().meta();
         if (meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS) {
             long purged = meta.getHistoryMarks().getPurgedMillis();
-            return purged != 0 && startMillis <= purged;
+            return purged != 0
+                    && startMillis <= purged
+                    && endMillis >= meta.getHistoryMarks().getPurgedFromMillis();
         }
         HistoryLimits limits = meta.getHistoryLimits();
         return meta.getHistoryDeletions() > 0

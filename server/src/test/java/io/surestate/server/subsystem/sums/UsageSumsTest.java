@@ -16,6 +16,7 @@ import io.surestate.api.v1.UsageDimension;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.api.v1.UsageSum;
 import io.surestate.log.v1.CordonNode;
+import io.surestate.log.v1.DeleteHistory;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.log.v1.RaiseFeatureLevel;
@@ -229,8 +230,8 @@ class UsageSumsTest {
         assertRandomWindows(cluster.server, random, HALF_HOUR);
         assertThat(sums(cluster.server, window(0, 0)).getCompleteFromMillis()).isZero();
         assertThat(sums(cluster.server, window(0, HALF_HOUR)).getApproximate()).isFalse();
-        assertThat(sums(cluster.server, window(0, HALF_HOUR + 1)).getApproximate())
-                .isTrue();
+        long within = model.values().iterator().next().untilMillis() - 1;
+        assertThat(sums(cluster.server, window(0, within)).getApproximate()).isTrue();
 
         cluster.server.backUp(directory.resolve("backup"));
         assertRandomWindows(cluster.server.restored(directory.resolve("backup")), random, HALF_HOUR);
@@ -275,6 +276,26 @@ class UsageSumsTest {
 
         assertThat(sums(cluster.server, window(0, 0)).getSums(0).getAmounts().getCpuMillisHeld())
                 .isEqualTo(200_000);
+    }
+
+    @Test
+    void aPeriodThatEndsAboutNowHasThePurgedJobsOfThisHalfHour() {
+        start(FeatureLevels.NEWEST);
+        cluster.submit("j", spec -> {});
+        advance(100);
+        cluster.succeed("j");
+        advance(20);
+        cluster.run(Envelope.newBuilder()
+                .setDeleteHistory(DeleteHistory.newBuilder().setLastId("1").setEndedMillis(cluster.inSeconds(0))));
+
+        ListUsageSumsResponse open = sums(cluster.server, window(0, 0));
+        assertThat(open.getSums(0).getAmounts().getCpuMillisHeld()).isEqualTo(100_000);
+        assertThat(open.getApproximate()).isFalse();
+        assertThat(sums(cluster.server, window(0, cluster.inSeconds(-1)))
+                        .getSums(0)
+                        .getAmounts()
+                        .getCpuMillisHeld())
+                .isBetween(99_000L, 100_000L);
     }
 
     @Test
