@@ -65,6 +65,11 @@ public final class Usage extends ClusterCommand {
     private boolean subtenants;
 
     @Option(
+            names = "--all-columns",
+            description = "With -o csv, add the column cpuHoursHeld, which the other formats always have.")
+    private boolean allColumns;
+
+    @Option(
             names = "--losses",
             description = "Give every device-hour of the period its cause, such as work, stall or repair.")
     private boolean losses;
@@ -107,7 +112,7 @@ public final class Usage extends ClusterCommand {
     private void print(UsageTotals totals, boolean incomplete) {
         switch (format) {
             case TABLE -> context.out().print(totals.table());
-            case CSV -> context.out().print(totals.csv());
+            case CSV -> context.out().print(totals.csv(allColumns));
             case JSON, YAML ->
                 new Printer(context.out(), OutputFormat.valueOf(format.name()))
                         .one(

@@ -125,10 +125,13 @@ final class UsageTotals {
         return table.toString();
     }
 
-    String csv() {
-        StringBuilder text =
-                new StringBuilder(line(keys().stream(), figures.stream().map(Figure::key)));
-        rows().forEach(row -> text.append(line(csvNames(row.getKey()), numbers(row.getValue(), "%.6f"))));
+    /** Programs read columns by their position and number, so the last figure is a choice. */
+    String csv(boolean allColumns) {
+        int columns = allColumns ? figures.size() : FIGURES.size() - 1;
+        StringBuilder text = new StringBuilder(
+                line(keys().stream(), figures.stream().limit(columns).map(Figure::key)));
+        rows().forEach(row -> text.append(
+                line(csvNames(row.getKey()), numbers(row.getValue(), "%.6f").limit(columns))));
         return text.toString();
     }
 

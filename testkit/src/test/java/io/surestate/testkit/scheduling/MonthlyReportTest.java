@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonthlyReportTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final List<String> REPORTS = List.of(
-            "usage --start 2020-01-01 --by month,tenant,model --subtenants -o csv",
+            "usage --start 2020-01-01 --by month,tenant,model --subtenants -o csv --all-columns",
             "usage --start 2020-01-01 --by user,class --time-zone Asia/Kolkata -o json",
             "slurm sreport -nP -t seconds -T cpu,gres/gpu cluster AccountUtilizationByUser start=2020-01-01 end=now+2hours",
             "slurm sreport -nP -t seconds -T gres/gpu user top start=2020-01-01 end=now+2hours");
@@ -69,6 +69,10 @@ class MonthlyReportTest {
             assertThat(before.get(2).out())
                     .containsPattern("\\|research\\|\\|\\|gres/gpu\\|[1-9]")
                     .contains("|vision|anonymous|");
+            assertThat(before.get(0).out()).contains(",cpuEnergyKwh,cpuHoursHeld\n");
+            assertThat(done("usage -o csv").out())
+                    .startsWith(
+                            "tenant,deviceHoursHeld,deviceHoursMeasured,deviceHoursUsed,cpuHours,energyKwh,cpuEnergyKwh\n");
             assertThat(before).allMatch(report -> report.err().isEmpty());
             assertThat(done("slurm seff " + id).out()).contains("GPUs: 4");
 
