@@ -100,7 +100,10 @@ class CommandSequencesTest {
         }
         HistoryRecords records = steady.view().history().records();
         DeleteHistory.Builder command = DeleteHistory.newBuilder().setDeletionsBefore(meta.getHistoryDeletions());
-        Stream.of(records.jobsAfter("", Integer.MAX_VALUE), records.allocationsAfter("", Integer.MAX_VALUE))
+        Stream.of(
+                        records.jobsAfter("", Integer.MAX_VALUE),
+                        records.allocationsAfter("", Integer.MAX_VALUE),
+                        records.capacityChangesAfter("", Integer.MAX_VALUE))
                 .flatMap(page -> page.records().stream())
                 .filter(record -> record.endedMillis() != 0)
                 .forEach(record -> command.addAllRows(record.rows())

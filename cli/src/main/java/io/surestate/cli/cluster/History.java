@@ -1,7 +1,5 @@
 package io.surestate.cli.cluster;
 
-import java.time.Duration;
-
 import io.surestate.api.Names;
 import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.AccountingGrpc;
@@ -29,6 +27,7 @@ import io.surestate.command.output.Sizes;
 import io.surestate.command.output.Table;
 import io.surestate.manifest.Quantity;
 import io.surestate.statemachine.decision.FeatureLevels;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
