@@ -30,6 +30,7 @@ import io.surestate.api.v1.FreezeRequest;
 import io.surestate.api.v1.FreezeResponse;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.GetForecastResponse;
+import io.surestate.api.v1.GetHistoryReachRequest;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.GetNodeRequest;
@@ -38,6 +39,7 @@ import io.surestate.api.v1.GetOutcomeRequest;
 import io.surestate.api.v1.GetOutcomeResponse;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
+import io.surestate.api.v1.HistoryReach;
 import io.surestate.api.v1.HoldPlanRequest;
 import io.surestate.api.v1.HoldPlanResponse;
 import io.surestate.api.v1.Job;
@@ -226,6 +228,15 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     private final class FakeAccounting extends AccountingGrpc.AccountingImplBase {
+        @Override
+        public void getHistoryReach(GetHistoryReachRequest request, StreamObserver<HistoryReach> caller) {
+            if (replies.containsKey(GetHistoryReachRequest.class)) {
+                scripted(request, caller, HistoryReach.getDefaultInstance());
+            } else {
+                super.getHistoryReach(request, caller);
+            }
+        }
+
         @Override
         public void listUsage(ListUsageRequest request, StreamObserver<ListUsageResponse> caller) {
             scripted(request, caller, ListUsageResponse.getDefaultInstance());

@@ -3,6 +3,9 @@ package io.surestate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ErrorDetail;
+import io.surestate.api.v1.GetHistoryReachRequest;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.SetHistoryLimitsRequest;
@@ -86,5 +89,43 @@ class HistoryTest {
     void namesALimitThatIsOutOfRangeAsItWasTyped() {
         assertThat(run("cluster", "history", "--max-age", "1s").err()).contains("--max-age: \"1s\" (expected: 1h to");
         assertThat(run("cluster", "history", "--max-size", "5Ki").err()).contains("--max-size: \"5Ki\" (expected: 1Mi");
+    }
+
+    @Test
+    void showsAndSetsWhetherDetailsGoFirst() {
+        cluster.replies.put(SetHistoryLimitsRequest.class, SetHistoryLimitsResponse.getDefaultInstance());
+        assertThat(run("cluster", "history").out()).containsPattern("Details first: +no");
+        assertThat(run("cluster", "history", "--details-first", "true").err()).contains("ssctl cluster level --raise");
+        assertThat(cluster.requests).noneMatch(SetHistoryLimitsRequest.class::isInstance);
+
+        status(11, HistoryLimits.newBuilder().setBytes(4L << 30));
+        HistoryLimits.Builder on = HistoryLimits.newBuilder().setBytes(4L << 30).setDetailsFirst(true);
+        run("cluster", "history", "--details-first", "true");
+        status(11, on);
+        assertThat(run("cluster", "history").out()).containsPattern("Details first: +yes");
+        run("cluster", "history", "--max-size", "4Gi");
+        run("cluster", "history", "--details-first", "false");
+
+        assertThat(cluster.requests)
+                .filteredOn(SetHistoryLimitsRequest.class::isInstance)
+                .map(request -> ((SetHistoryLimitsRequest) request).getLimits())
+                .containsExactly(on.build(), on.build(), on.clearDetailsFirst().build());
+    }
+
+    @Test
+    void aLimitThatWasSetIsShownWithoutAReachThatTakesTooLong() {
+        cluster.replies.put(SetHistoryLimitsRequest.class, SetHistoryLimitsResponse.getDefaultInstance());
+        cluster.replies.put(
+                GetHistoryReachRequest.class,
+                ErrorDetail.newBuilder()
+                        .setCode(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED)
+                        .setMessage("too slow")
+                        .build());
+
+        CommandRun run = run("cluster", "history", "--max-age", "90d");
+
+        assertThat(run.code()).isZero();
+        assertThat(run.out()).contains("Max age:").doesNotContain("Records:");
+        assertThat(run.err()).contains("how far back the history goes is left out");
     }
 }

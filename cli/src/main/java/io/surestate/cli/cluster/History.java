@@ -39,13 +39,14 @@ import picocli.CommandLine.Option;
         description = "Show the size of the history, or set its retention limits.",
         footer = {
             "",
-            "History consists of finished jobs with their tasks and events, and released allocations. When it is full, the oldest jobs lose",
-            "their scripts and variables first. Then the oldest records are permanently deleted. The sums of usage remain.",
+            "History consists of finished jobs with their tasks and events, and released allocations. When it is full, the oldest records",
+            "are permanently deleted. The sums of usage remain.",
             "",
             "Examples:",
             "  ssctl cluster history",
             "  ssctl cluster history --max-size 4Gi --max-age 90d",
-            "  ssctl cluster history --max-age none"
+            "  ssctl cluster history --max-age none",
+            "  ssctl cluster history --details-first true"
         })
 public final class History extends ClusterCommand {
     private static final String NONE = "none";
@@ -64,6 +65,14 @@ public final class History extends ClusterCommand {
                     "Delete the oldest records above this size: 1Mi or more, or none. A server needs up to four times as much disk space.")
     private @Nullable String maxSize;
 
+    @Option(
+            names = "--details-first",
+            arity = "1",
+            paramLabel = "true|false",
+            description =
+                    "Above the size, delete the scripts and variables of the oldest jobs before any record. More jobs stay, but fewer can be requeued.")
+    private @Nullable Boolean detailsFirst;
+
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -78,7 +87,7 @@ public final class History extends ClusterCommand {
     protected int execute(Session session) {
         ClusterMeta meta = session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
                 .getMeta();
-        ClusterMeta shown = maxAge == null && maxSize == null ? meta : limit(session, meta.getHistoryLimits());
+        ClusterMeta shown = maxAge == null && maxSize == null && detailsFirst == null ? meta : limit(session, meta);
         Optional<HistoryReach> reach = reach(session);
         Resource resource = new Resource(shown.getClusterId(), (writer, out) -> {
             writer.fields(shown, out);
@@ -92,22 +101,33 @@ public final class History extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    /** It is empty if the server is too old to say. */
-    private static Optional<HistoryReach> reach(Session session) {
+    /** It is empty if the server does not say. That does not fail the command, which may have changed a limit already. */
+    private Optional<HistoryReach> reach(Session session) {
         try {
             return Optional.of(session.call(
                     AccountingGrpc.getGetHistoryReachMethod(), GetHistoryReachRequest.getDefaultInstance()));
         } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                    || refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
-                return Optional.empty();
+            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED
+                    && refused.code() != ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+                context.err().println("note: how far back the history goes is left out: " + refused.getMessage());
             }
-            throw refused;
+            return Optional.empty();
         }
     }
 
-    private ClusterMeta limit(Session session, HistoryLimits present) {
-        HistoryLimits.Builder limits = present.toBuilder();
+    private ClusterMeta limit(Session session, ClusterMeta present) {
+        HistoryLimits.Builder limits = present.getHistoryLimits().toBuilder();
+        if (detailsFirst != null) {
+            // An older server would store the field without knowing it.
+            if (detailsFirst && present.getFeatureLevel() < FeatureLevels.USAGE_SUMS) {
+                throw CliException.refused("ILLEGAL_STATE: "
+                        + Names.message(
+                                "feature level",
+                                Integer.toString(present.getFeatureLevel()),
+                                FeatureLevels.USAGE_SUMS + " or higher; ssctl cluster level --raise"));
+            }
+            limits.setDetailsFirst(detailsFirst);
+        }
         if (maxAge != null) {
             limits.setAgeMillis(maxAge.equals(NONE) ? 0 : millis(maxAge));
         }
@@ -149,7 +169,12 @@ public final class History extends ClusterCommand {
                 .row("Finished jobs:", meta.getFinishedJobs())
                 .row("Size:", size(meta))
                 .row("Max size:", limits.getBytes() == 0 ? NONE : Quantity.formatBytes(limits.getBytes()))
-                .row("Max age:", limits.getAgeMillis() == 0 ? NONE : Quantity.formatDuration(limits.getAgeMillis()));
+                .row("Max age:", limits.getAgeMillis() == 0 ? NONE : Quantity.formatDuration(limits.getAgeMillis()))
+                .row(
+                        "Details first:",
+                        limits.getDetailsFirst()
+                                ? "yes"
+                                : "no; to keep more jobs: ssctl cluster history --details-first true");
         known.ifPresent(reach -> table.row("Jobs in the last day:", reach.getJobsPerDay())
                 .row("Details:", extent(reach.getDetailsFromMillis()) + kept(reach.getDetailsKeptMillis()))
                 .row("Records:", extent(reach.getRecordsFromMillis()) + kept(reach.getRecordsKeptMillis()))

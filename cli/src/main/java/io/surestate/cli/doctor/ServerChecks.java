@@ -49,7 +49,9 @@ final class ServerChecks {
             findings.add(backups(servers));
         }
         ClusterMeta meta = seen.status().getMeta();
-        if (meta.getFeatureLevel() > 0 && meta.getHistoryLimits().getSerializedSize() == 0) {
+        if (meta.getFeatureLevel() > 0
+                && meta.getHistoryLimits().getBytes() == 0
+                && meta.getHistoryLimits().getAgeMillis() == 0) {
             findings.add(Finding.warning(
                     "history",
                     "it has no limit, and will fill the disks",

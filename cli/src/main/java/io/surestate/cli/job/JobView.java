@@ -52,6 +52,9 @@ final class JobView {
                 .pair("Region:", RoutingText.destination(job))
                 .pair("Sent by:", RoutingText.origin(job))
                 .pair("Details:", job.getRedacted() ? "only its owner and operators see its command and messages" : "")
+                .pair(
+                        "Purged:",
+                        job.getDetailsPurged() ? "its script, arguments and variables have left the history" : "")
                 .pair("Cancelled by:", status.getCancelledBy())
                 .pair("Reason:", status.getReason())
                 .pair("Waits for:", reply.getPendingReason())

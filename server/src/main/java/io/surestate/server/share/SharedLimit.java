@@ -14,11 +14,6 @@ public record SharedLimit(long common, long max) {
         return new SharedLimit(common, common + Math.max(2, common / RESERVE_DIVISOR));
     }
 
-    /** Makes the last eighth of a limit that cannot be raised its reserve. */
-    public static SharedLimit within(long max) {
-        return new SharedLimit(max - max / RESERVE_DIVISOR, max);
-    }
-
     /**
      * Returns whether a principal may take so much more.
      *

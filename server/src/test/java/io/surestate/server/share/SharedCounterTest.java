@@ -27,7 +27,7 @@ class SharedCounterTest {
 
     @Test
     void allTogetherStayWithinTheMaximum() {
-        SharedCounter counter = new SharedCounter(SharedLimit.within(800));
+        SharedCounter counter = new SharedCounter(new SharedLimit(700, 800));
 
         IntStream.range(0, 100).forEach(principal -> takeAll(counter, "p" + principal));
 

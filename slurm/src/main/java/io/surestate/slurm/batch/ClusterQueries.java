@@ -4,6 +4,7 @@ import io.surestate.api.AgentFeatures;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.JobFilters;
 import io.surestate.api.NodeAccounts;
+import io.surestate.api.Purges;
 import io.surestate.api.Roles;
 import io.surestate.api.Text;
 import io.surestate.api.v1.AccessGrpc;
@@ -21,12 +22,14 @@ import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.client.SurestateException;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
 import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobLookup;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.job.JobSelection;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -241,5 +244,10 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     /** Returns whether all nodes can start a step in a container. */
     public boolean runsContainerSteps() {
         return nodeList().stream().allMatch(entry -> AgentFeatures.runsContainerSteps(entry.node()));
+    }
+
+    /** Returns the error for an id that was not found, which says if the job may have been purged. */
+    public CliException unknownJob(String id) {
+        return JobSelection.invalidId(id + Purges.hint(meta().getHistoryMarks(), id));
     }
 }

@@ -215,7 +215,7 @@ public final class JobControl {
         }
         return new JobIds(cluster.jobs())
                 .findAll(ids).entrySet().stream()
-                        .map(found -> found.getValue().orElseThrow(() -> JobSelection.invalidId(found.getKey())))
+                        .map(found -> found.getValue().orElseThrow(() -> cluster.unknownJob(found.getKey())))
                         .toList();
     }
 

@@ -13,7 +13,6 @@ import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.job.JobRecord;
-import io.surestate.slurm.job.JobSelection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -64,8 +63,8 @@ public record JobInspection(CliContext context, Connection connection) {
         try (Session session = connection.open()) {
             Job job = find(new ClusterQueries(session, context), id);
             if (job.getDetailsPurged()) {
-                throw CliException.refused(
-                        "NOT_FOUND: " + Names.message("job", id, "a job whose script is still in the history"));
+                throw CliException.refused("NOT_FOUND: "
+                        + Names.message("job", id, "a job with its script, but that was purged from the history"));
             }
             TaskGroup group = job.getSpec().getGroups(0);
             script = BatchSupervisor.script(group)
@@ -86,9 +85,6 @@ public record JobInspection(CliContext context, Connection connection) {
     }
 
     private static Job find(ClusterQueries cluster, String id) {
-        return cluster.jobs()
-                .find(id)
-                .orElseThrow(() -> JobSelection.invalidId(id))
-                .getJob();
+        return cluster.jobs().find(id).orElseThrow(() -> cluster.unknownJob(id)).getJob();
     }
 }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -98,11 +99,15 @@ public final class JobSelection {
 
     /** Returns the jobs as {@link #byId} does, but if there is only one id, its job must exist. */
     public List<Job> require(List<String> ids, boolean finishedElements) {
+        return require(ids, finishedElements, JobSelection::invalidId);
+    }
+
+    List<Job> require(List<String> ids, boolean finishedElements, Function<String, CliException> absent) {
         return ids.size() == 1
                 ? withElements(
                         Stream.of(cluster.jobs()
                                 .find(ids.get(0))
-                                .orElseThrow(() -> invalidId(ids.get(0)))
+                                .orElseThrow(() -> absent.apply(ids.get(0)))
                                 .getJob()),
                         finishedElements)
                 : byId(ids, finishedElements);

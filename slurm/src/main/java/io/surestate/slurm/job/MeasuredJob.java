@@ -19,7 +19,7 @@ public record MeasuredJob(JobRecord record, List<Task> tasks) {
     /** Returns the job, or the elements of an array. */
     public static List<MeasuredJob> find(Session session, ClusterQueries cluster, List<String> ids) {
         return new JobSelection(cluster, new SlurmOptions())
-                .require(ids, true).stream()
+                .require(ids, true, cluster::unknownJob).stream()
                         .filter(job -> !JobSelection.isArray(job))
                         .flatMap(job -> cluster.jobs().find(job.getTenant(), job.getUid()).stream())
                         .map(reply -> LiveUsages.of(session, reply)

@@ -1,7 +1,7 @@
 package io.surestate.slurm.job;
 
-import io.surestate.api.JobNumbers;
 import io.surestate.api.NameLists;
+import io.surestate.api.Purges;
 import io.surestate.api.v1.HistoryMarks;
 import io.surestate.slurm.format.SlurmText;
 import java.time.ZoneId;
@@ -12,9 +12,8 @@ import java.util.Optional;
 public record PurgedJobs(HistoryMarks marks, ZoneId zone) {
     /** Returns the warning for ids that were not found. A number that is too high for a purged job gets none. */
     public Optional<String> amongIds(List<String> unknown) {
-        List<String> ids = unknown.stream()
-                .filter(id -> JobNumbers.toUid(id.replaceFirst("[_+].*", "")).compareTo(marks.getPurgedId()) <= 0)
-                .toList();
+        List<String> ids =
+                unknown.stream().filter(id -> Purges.mayInclude(marks, id)).toList();
         return ids.isEmpty()
                 ? Optional.empty()
                 : Optional.of("job " + NameLists.of(ids) + " was purged or never existed; " + extent());

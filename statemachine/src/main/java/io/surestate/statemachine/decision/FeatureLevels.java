@@ -209,6 +209,9 @@ public final class FeatureLevels {
     /** A webhook can ask for the warning of an idle policy. */
     public static final int IDLE_NOTIFICATIONS = 11;
 
+    /** The limits on live jobs, tasks, allocations, secrets and services have a reserve above them. */
+    public static final int RESERVES = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

@@ -12,6 +12,7 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.SubmitJob;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Counts;
 import java.util.Optional;
@@ -39,13 +40,13 @@ public final class SubmitJobHandler {
                     "a name that no live job of tenant " + job.getTenant() + " has"));
         }
         Counts counts = txn.state().counts();
-        if (counts.liveJobs() >= JobLimits.LIVE_JOBS_MAX) {
-            return exhausted("live jobs", counts.liveJobs() + 1L, JobLimits.LIVE_JOBS_MAX);
+        int jobsMax = Reserves.limit(txn.state().meta(), JobLimits.LIVE_JOBS_MAX);
+        int tasksMax = Reserves.limit(txn.state().meta(), JobLimits.LIVE_TASKS_MAX);
+        if (counts.liveJobs() >= jobsMax) {
+            return exhausted("live jobs", counts.liveJobs() + 1L, jobsMax);
         }
         long tasks = counts.liveTasks() + taskCount(job);
-        return tasks > JobLimits.LIVE_TASKS_MAX
-                ? exhausted("live tasks", tasks, JobLimits.LIVE_TASKS_MAX)
-                : Optional.empty();
+        return tasks > tasksMax ? exhausted("live tasks", tasks, tasksMax) : Optional.empty();
     }
 
     private static Optional<Outcome> shapeProblem(Job job) {

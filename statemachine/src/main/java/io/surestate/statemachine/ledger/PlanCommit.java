@@ -8,6 +8,7 @@ import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.PlanResult;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
 import java.util.Optional;
 
@@ -37,7 +38,7 @@ final class PlanCommit {
                 .or(() -> tooMany(
                         "live allocations",
                         live,
-                        LedgerLimits.LIVE_ALLOCATIONS_MAX,
+                        Reserves.limit(txn.state().meta(), LedgerLimits.LIVE_ALLOCATIONS_MAX),
                         ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED));
     }
 

@@ -5,6 +5,8 @@ import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterHistoryLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.api.v1.HistoryLimits;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Collection;
 import java.util.stream.Stream;
 
@@ -33,13 +35,18 @@ public final class HistoryLimitsKind extends MetadataKind<ClusterHistoryLimits> 
             throw new InvalidResourceException("maxSize: " + requested.getBytes()
                     + " bytes (expected: 1Mi or more; or leave it out for no limit)");
         }
-        return object(requested.getAgeMillis(), requested.getBytes());
+        return object(requested.getAgeMillis(), requested.getBytes(), requested.getDetailsFirst());
+    }
+
+    @Override
+    public int levelOf(ClusterHistoryLimits limits) {
+        return limits.getDetailsFirst() ? FeatureLevels.USAGE_SUMS : level();
     }
 
     @Override
     Stream<ClusterHistoryLimits> read(ClusterMeta meta) {
-        return Stream.of(object(
-                meta.getHistoryLimits().getAgeMillis(), meta.getHistoryLimits().getBytes()));
+        HistoryLimits limits = meta.getHistoryLimits();
+        return Stream.of(object(limits.getAgeMillis(), limits.getBytes(), limits.getDetailsFirst()));
     }
 
     @Override
@@ -47,14 +54,16 @@ public final class HistoryLimitsKind extends MetadataKind<ClusterHistoryLimits> 
         meta.clearHistoryLimits();
         objects.forEach(object -> meta.getHistoryLimitsBuilder()
                 .setAgeMillis(object.getAgeMillis())
-                .setBytes(object.getBytes()));
+                .setBytes(object.getBytes())
+                .setDetailsFirst(object.getDetailsFirst() && meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS));
     }
 
-    private static ClusterHistoryLimits object(long ageMillis, long bytes) {
+    private static ClusterHistoryLimits object(long ageMillis, long bytes, boolean detailsFirst) {
         return ClusterHistoryLimits.newBuilder()
                 .setName(SINGLETON)
                 .setAgeMillis(ageMillis)
                 .setBytes(bytes)
+                .setDetailsFirst(detailsFirst)
                 .build();
     }
 }

@@ -140,11 +140,11 @@ public final class ResourceHandler {
     private static <T extends Message> Optional<Outcome> check(
             ResourceKind<T> kind, ClusterState before, StateTransaction trial) {
         int count = kind.in(trial.state()).size();
-        if (count > kind.objectsMax() && count > kind.in(before).size()) {
+        int max = kind.objectsMax(before.meta());
+        if (count > max && count > kind.in(before).size()) {
             return Optional.of(Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                    kind.name() + ": " + count + " objects (expected: at most " + kind.objectsMax()
-                            + "; delete some first)"));
+                    kind.name() + ": " + count + " objects (expected: at most " + max + "; delete some first)"));
         }
         List<T> changed = new ArrayList<>();
         for (Change change : trial.changes()) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
@@ -152,7 +153,7 @@ public abstract class ResourceKind<T extends Message> {
         return nameOf.apply(object);
     }
 
-    final int objectsMax() {
+    int objectsMax(ClusterMeta meta) {
         return objectsMax;
     }
 

@@ -1,12 +1,14 @@
 package io.surestate.statemachine.resource;
 
 import io.surestate.api.limits.SecretLimits;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Secret;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
@@ -56,15 +58,20 @@ public final class SecretKind extends ResourceKind<Secret> {
     }
 
     @Override
+    int objectsMax(ClusterMeta meta) {
+        return Reserves.limit(meta, super.objectsMax(meta));
+    }
+
+    @Override
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<Secret> changed) {
+        int max = Reserves.limit(before.meta(), SecretLimits.SECRETS_PER_TENANT_MAX);
         return changed.stream()
                 .filter(secret -> !in(before).containsKey(secret.getId()))
-                .filter(secret ->
-                        ofTenant(txn.state(), secret.getTenant()).size() > SecretLimits.SECRETS_PER_TENANT_MAX)
+                .filter(secret -> ofTenant(txn.state(), secret.getTenant()).size() > max)
                 .findFirst()
                 .map(secret -> Outcomes.rejected(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                        "secret: one too many for tenant " + secret.getTenant() + " (expected: at most "
-                                + SecretLimits.SECRETS_PER_TENANT_MAX + "; delete some first)"));
+                        "secret: one too many for tenant " + secret.getTenant() + " (expected: at most " + max
+                                + "; delete some first)"));
     }
 }

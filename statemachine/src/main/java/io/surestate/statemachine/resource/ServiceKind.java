@@ -2,6 +2,7 @@ package io.surestate.statemachine.resource;
 
 import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.JobSpec;
@@ -14,6 +15,7 @@ import io.surestate.api.v1.ServiceVersion;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.CancelJobHandler;
 import io.surestate.statemachine.state.ClusterState;
@@ -156,18 +158,23 @@ public final class ServiceKind extends ResourceKind<Service> {
     }
 
     @Override
+    int objectsMax(ClusterMeta meta) {
+        return Reserves.limit(meta, super.objectsMax(meta));
+    }
+
+    @Override
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<Service> changed) {
+        int max = Reserves.limit(before.meta(), ServiceLimits.SERVICES_PER_TENANT_MAX);
         return changed.stream()
                 .filter(service -> !in(before).containsKey(nameOf(service)))
                 .filter(service -> in(txn.state()).values().stream()
                                 .filter(other -> other.getTenant().equals(service.getTenant()))
                                 .count()
-                        > ServiceLimits.SERVICES_PER_TENANT_MAX)
+                        > max)
                 .findFirst()
                 .map(service -> rejected(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                         nameOf(service),
-                        "one too many for its tenant (expected: at most " + ServiceLimits.SERVICES_PER_TENANT_MAX
-                                + "; delete some first)"));
+                        "one too many for its tenant (expected: at most " + max + "; delete some first)"));
     }
 }

@@ -247,11 +247,11 @@ class SharedLimitsTest {
 
     @Test
     void services() {
-        for (int i = 0; i < 88; i++) {
+        for (int i = 0; i < 100; i++) {
             createService(loop);
         }
 
-        assertThatThrownBy(() -> createService(loop)).hasMessageContaining("services in tenant vision: 88 of 100");
+        assertThatThrownBy(() -> createService(loop)).hasMessageContaining("services in tenant vision: 101");
         createService(ada);
         assertAnotherSubmitsListsAndCancels();
     }

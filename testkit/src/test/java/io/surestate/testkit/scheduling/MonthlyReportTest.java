@@ -34,6 +34,12 @@ class MonthlyReportTest {
         return output;
     }
 
+    private String refused(String line) {
+        CommandOutput output = CommandOutput.of(layout.endpoint(0).toString(), line.split(" ", -1));
+        assertThat(output.code()).as(line).isOne();
+        return output.err();
+    }
+
     private List<CommandOutput> reports() {
         return REPORTS.stream().map(this::done).toList();
     }
@@ -41,7 +47,7 @@ class MonthlyReportTest {
     /** The annotations are part of a job's record, so trimming cannot make room. */
     private static void fillHistory(Api api) {
         for (int i = 0; i < 90; i++) {
-            Job.Builder job = Api.shellJob("filler-" + i, 1, "true").toBuilder();
+            Job.Builder job = Api.shellJob("filler-" + i, 1, "true # " + "x".repeat(100)).toBuilder();
             job.getSpecBuilder()
                     .setHeld(true)
                     .addAnnotationsBuilder()
@@ -88,12 +94,22 @@ class MonthlyReportTest {
 
             assertThat(reports()).isEqualTo(before);
             assertThat(done("slurm sacct -j " + id).err()).contains("job " + id + " was purged");
+            for (String asks : List.of(
+                    "slurm seff %s",
+                    "slurm scontrol requeue %s", "slurm scontrol write batch_script %s -", "get job %s")) {
+                assertThat(refused(asks.formatted(id))).contains("may have been purged");
+                assertThat(refused(asks.formatted("99999999"))).doesNotContain("purged");
+            }
+            assertThat(done("get job filler-60").out()).containsPattern("Purged: +its script");
+            assertThat(refused("slurm scontrol requeue filler-60")).contains("those were purged");
+            assertThat(refused("slurm scontrol write batch_script filler-60 -")).contains("was purged");
             assertThat(done("slurm sacct -j 99999999").err()).isEmpty();
             assertThat(done("slurm sacct -S 2020-01-01").err()).contains("jobs of this period were purged");
             assertThat(done("slurm sacct -S 2020-01-01 -E 2020-02-01").err()).isEmpty();
             assertThat(done("usage --by job --month 2020-01").err()).isEmpty();
             assertThat(done("usage --by job").err()).contains("History limits may have removed");
             assertThat(done("cluster history").out())
+                    .containsPattern("Details first: +yes")
                     .containsPattern("Records: +complete from .*; kept for ")
                     .containsPattern("Sums of usage: +complete\\n");
         }

@@ -6,6 +6,7 @@ import io.surestate.api.Services;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.SecretLimits;
 import io.surestate.api.limits.ServiceLimits;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Secret;
@@ -13,6 +14,7 @@ import io.surestate.api.v1.Service;
 import io.surestate.log.v1.Envelope;
 import io.surestate.server.error.Refused;
 import io.surestate.server.share.SharedLimit;
+import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Footprint;
@@ -25,12 +27,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps the last eighth of the limits on jobs, tasks, secrets and services for principals that have few. Apply enforces
- * the limits themselves, so the reserve lies within them. Pure.
+ * Keeps the {@link Reserves reserves} above the limits on jobs, tasks, secrets and services for principals that have few. A refusal has
+ * the code that apply gives at the end of the reserve. Pure.
  */
 public final class ObjectShares {
-    private static final SharedLimit JOBS = SharedLimit.within(JobLimits.LIVE_JOBS_MAX);
-    private static final SharedLimit TASKS = SharedLimit.within(JobLimits.LIVE_TASKS_MAX);
+    private static final Share JOBS =
+            new Share("live jobs", JobLimits.LIVE_JOBS_MAX, ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
+    private static final Share TASKS =
+            new Share("live tasks", JobLimits.LIVE_TASKS_MAX, ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
 
     private ObjectShares() {}
 
@@ -40,12 +44,13 @@ public final class ObjectShares {
      * @param all what the jobs of all principals take
      * @param own what those of this one take
      */
-    public static Optional<Refused> refusal(String principal, Footprint all, Footprint own, Footprint more) {
+    public static Optional<Refused> refusal(
+            ClusterMeta meta, String principal, Footprint all, Footprint own, Footprint more) {
         if (principal.equals(Roles.ANONYMOUS) || more.jobs() == 0) {
             return Optional.empty();
         }
-        return refusal("live jobs", principal, JOBS, all.jobs(), own::jobs, more.jobs())
-                .or(() -> refusal("live tasks", principal, TASKS, all.tasks(), own::tasks, more.tasks()));
+        return JOBS.refusal(meta, principal, all.jobs(), own::jobs, more.jobs())
+                .or(() -> TASKS.refusal(meta, principal, all.tasks(), own::tasks, more.tasks()));
     }
 
     /** Returns why the principal of a command may not create its secrets and services. */
@@ -63,12 +68,14 @@ public final class ObjectShares {
                 .map(ConfigResource::getService)
                 .filter(service -> !ResourceKinds.SERVICE.in(state).containsKey(Services.key(service)));
         Kind<Secret> secretKind = new Kind<>(
+                state.meta(),
                 "secrets",
                 SecretLimits.SECRETS_MAX,
                 SecretLimits.SECRETS_PER_TENANT_MAX,
                 Secret::getTenant,
                 Secret::getUpdatedBy);
         Kind<Service> serviceKind = new Kind<>(
+                state.meta(),
                 "services",
                 ServiceLimits.SERVICES_MAX,
                 ServiceLimits.SERVICES_PER_TENANT_MAX,
@@ -93,7 +100,12 @@ public final class ObjectShares {
 
     /** A resource kind that users create, with a limit for the cluster and one for each tenant. */
     private record Kind<T>(
-            String plural, int max, int perTenantMax, Function<T, String> tenant, Function<T, String> owner) {
+            ClusterMeta meta,
+            String plural,
+            int max,
+            int perTenantMax,
+            Function<T, String> tenant,
+            Function<T, String> owner) {
         Optional<Refused> refusal(String principal, Collection<T> stored, List<T> added) {
             Stream<Refused> ofTenants = added.stream()
                     .map(tenant)
@@ -111,7 +123,8 @@ public final class ObjectShares {
         private Optional<Refused> refusal(String what, int limit, String principal, Collection<T> stored, int more) {
             LongSupplier own =
                     () -> stored.stream().map(owner).filter(principal::equals).count();
-            return ObjectShares.refusal(what, principal, SharedLimit.within(limit), stored.size(), own, more);
+            return new Share(what, limit, ErrorCode.ERROR_CODE_ILLEGAL_STATE)
+                    .refusal(meta, principal, stored.size(), own, more);
         }
 
         private List<T> ofTenant(Collection<T> objects, String name) {
@@ -121,17 +134,18 @@ public final class ObjectShares {
         }
     }
 
-    /** The refusal is not retryable, since the objects may stay for days. */
-    private static Optional<Refused> refusal(
-            String what, String principal, SharedLimit limit, long used, LongSupplier own, long more) {
-        if (more == 0 || limit.admits(used, own, more)) {
-            return Optional.empty();
+    /** Below the feature level of the reserves, apply enforces the common limit. */
+    private record Share(String what, int common, ErrorCode code) {
+        Optional<Refused> refusal(ClusterMeta meta, String principal, long used, LongSupplier own, long more) {
+            int max = Reserves.limit(meta, common);
+            if (more == 0 || max == common || new SharedLimit(common, max).admits(used, own, more)) {
+                return Optional.empty();
+            }
+            String message = what + ": " + (used + more) + " (expected: at most " + common + "; " + principal
+                    + " would have " + (own.getAsLong() + more)
+                    + ", and the reserve is kept for principals that have at most "
+                    + Math.max(0, max - used) + ")";
+            return Optional.of(Refused.of(code, message));
         }
-        String message = what + ": " + used + " of " + limit.max() + ", and " + principal + " would have "
-                + (own.getAsLong() + more) + " (expected: at most " + Math.max(0, limit.max() - used)
-                + ", since the rest is kept for principals that have few)";
-        return Optional.of(new Refused(Refused.detail(ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED, message)
-                .setRetryable(false)
-                .build()));
     }
 }

@@ -106,6 +106,7 @@ public final class StateMemoryLimit {
             ClusterState state, Envelope command, Footprint pending, Footprint ownPending, Footprint more) {
         String owner = owner(command);
         return ObjectShares.refusal(
+                state.meta(),
                 owner,
                 state.footprints().total().plus(pending),
                 state.footprints().of(owner).plus(ownPending),

@@ -239,6 +239,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     tenant,
                     Envelope.newBuilder()
                             .setSetHistoryLimits(SetHistoryLimits.newBuilder().setLimits(request.getLimits())),
+                    view -> request.getLimits().getDetailsFirst()
+                            ? Problems.belowLevel(view, FeatureLevels.USAGE_SUMS)
+                            : Optional.empty(),
                     done -> SetHistoryLimitsResponse.newBuilder()
                             .setMeta(done.outcome().getMeta())
                             .setRevision(done.revision())

@@ -27,6 +27,11 @@ public final class ExpiredDetails {
 
     private ExpiredDetails() {}
 
+    /** Returns whether the cluster deletes details before records. */
+    public static boolean areDeletedFirst(ClusterMeta meta) {
+        return meta.getHistoryLimits().getDetailsFirst() && meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
+    }
+
     /** Returns what remains of a job. */
     public static Job record(Job job) {
         return SUMMARY.apply(job).toBuilder().setDetailsPurged(true).build();
@@ -37,7 +42,7 @@ public final class ExpiredDetails {
         ClusterMeta meta = view.state().meta();
         long most = meta.getHistoryLimits().getBytes();
         long excess = most == 0 ? 0 : meta.getHistoryBytes() - most;
-        if (excess <= 0 || meta.getFeatureLevel() < FeatureLevels.USAGE_SUMS) {
+        if (excess <= 0 || !areDeletedFirst(meta)) {
             return Optional.empty();
         }
         HistoryRecords records = view.history().records();

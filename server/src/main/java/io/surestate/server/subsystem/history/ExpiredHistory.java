@@ -9,7 +9,6 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryRecord;
 import io.surestate.statemachine.history.HistoryRecords;
 import io.surestate.statemachine.row.HistoryRows;
-import io.surestate.statemachine.state.ClusterState;
 import java.util.Comparator;
 import java.util.List;
 
@@ -46,13 +45,12 @@ final class ExpiredHistory {
                 .filter(record -> record.id().compareTo(end) <= 0)
                 .sorted(Comparator.comparing(HistoryRecord::id))
                 .toList();
-        return choose(view.state(), nowMillis, after, inOrder, end);
+        return choose(view, nowMillis, after, inOrder, end);
     }
 
-    private static Found choose(
-            ClusterState state, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
-        ClusterMeta meta = state.meta();
-        NeededJobs needed = new NeededJobs(state);
+    private static Found choose(StateView view, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
+        ClusterMeta meta = view.state().meta();
+        NeededJobs needed = new NeededJobs(view, end);
         long age = meta.getHistoryLimits().getAgeMillis();
         long endedBefore = age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
         long most = meta.getHistoryLimits().getBytes();

@@ -3,7 +3,6 @@ package io.surestate.server.subsystem.job;
 import io.surestate.api.AgentFeatures;
 import io.surestate.api.Capabilities;
 import io.surestate.api.Dependency;
-import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
@@ -16,7 +15,6 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Dependencies;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobArray;
 import io.surestate.api.v1.JobSpec;
@@ -25,7 +23,6 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.sizing.AutoSizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
-import io.surestate.server.subsystem.job.batch.JobResolver;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.time.Instant;
@@ -100,7 +97,7 @@ final class BatchAdmission {
         }
     }
 
-    private static String field(Dependency one) {
+    static String field(Dependency one) {
         return "dependencies." + one.kind().key();
     }
 
@@ -161,28 +158,9 @@ final class BatchAdmission {
     }
 
     static Optional<Refused> dependencyRefusal(StateView view, Job job) {
-        JobSpec spec = job.getSpec();
-        JobResolver jobs = new JobResolver(view, job.getTenant());
-        return spec.hasDependencies()
-                ? Dependency.listOf(spec.getDependencies()).stream()
-                        .flatMap(one -> missing(jobs, one).stream())
-                        .findFirst()
+        return job.getSpec().hasDependencies()
+                ? new DependencyTargets(view, job.getTenant()).refusal(job.getSpec())
                 : Optional.empty();
-    }
-
-    private static Optional<Refused> missing(JobResolver jobs, Dependency one) {
-        boolean needsArray = one.kind() == DependencyKind.AFTER_CORRESPONDING;
-        return jobs.find(one.job())
-                        .filter(target -> !needsArray || target.getStatus().hasArray())
-                        .isPresent()
-                ? Optional.empty()
-                : Optional.of(Refused.of(
-                        ErrorCode.ERROR_CODE_NOT_FOUND,
-                        Names.message(
-                                field(one),
-                                one.job(),
-                                "name or uid of " + (needsArray ? "an array" : "a job") + " of tenant "
-                                        + jobs.tenant())));
     }
 
     static boolean usesFabricPool(TaskGroup group) {

@@ -1,8 +1,10 @@
 package io.surestate.server.subsystem.job;
 
 import io.surestate.api.Dependency;
+import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementRange;
 import io.surestate.api.Names;
+import io.surestate.api.Purges;
 import io.surestate.api.v1.Job;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
@@ -55,11 +57,13 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
         }
     }
 
-    /** Whether apply finds all of the job's dependencies by itself. */
+    /** Returns whether the live state tells all about the job's dependencies. */
     static boolean dependenciesAreLive(StateView view, Job job) {
         JobScope scope = new JobScope(job.getTenant(), false);
         return Dependency.listOf(job.getSpec().getDependencies()).stream()
-                .allMatch(one -> scope.isLive(view, one.job()));
+                .allMatch(one -> scope.isLive(view, one.job())
+                        && !(one.kind() == DependencyKind.AFTER_CORRESPONDING
+                                && Purges.mayInclude(view.state().meta().getHistoryMarks(), one.job())));
     }
 
     /** The job with uids for the dependencies that it gives as numbers. */

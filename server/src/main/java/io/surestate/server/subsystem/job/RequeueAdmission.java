@@ -29,6 +29,9 @@ record RequeueAdmission(JobSubmissions submissions) {
                 .map(job -> {
                     authorize(job);
                     check(view.state(), job);
+                    new DependencyTargets(jobs).requeueRefusal(job).ifPresent(refused -> {
+                        throw refused;
+                    });
                     ClusterMeta meta = view.state().meta();
                     FinishedJob.Builder finished = FinishedJob.newBuilder()
                             .setJob(job)
@@ -36,9 +39,13 @@ record RequeueAdmission(JobSubmissions submissions) {
                             .setRequeuesBefore(meta.getHistoryRequeues());
                     String array = job.getElement().getArrayUid();
                     if (job.hasElement() && view.state().job(array).isEmpty()) {
-                        finished.setArray(jobs.find(array)
-                                .filter(whole -> !whole.getDetailsPurged())
-                                .orElseThrow(() -> illegal(job, "an element whose array is still in history")));
+                        finished.setArray(
+                                jobs.find(array)
+                                        .filter(whole -> !whole.getDetailsPurged())
+                                        .orElseThrow(
+                                                () -> illegal(
+                                                        job,
+                                                        "an element whose array is still in history with its script, but that was purged")));
                     }
                     return finished.build();
                 });
@@ -72,7 +79,7 @@ record RequeueAdmission(JobSubmissions submissions) {
             return Optional.of("one element of this array, which has finished");
         }
         if (job.getDetailsPurged()) {
-            return Optional.of("a finished job whose script is still in the history; submit it again");
+            return Optional.of("a finished job with its script and variables, but those were purged; submit it again");
         }
         if (job.hasReplicaOf() || job.hasOrigin() || spec.getRegionsCount() > 0) {
             return Optional.of("a finished job that is no replica of a service and involves no other region");

@@ -39,7 +39,7 @@ final class ReachReport {
                 .setRecordsKeptMillis(age)
                 .setDetailsKeptMillis(age);
         if (reach.getJobsPerDay() > 0 && meta.getHistoryLimits().getBytes() > 0) {
-            forecast(reach, view, hasMarks);
+            forecast(reach, view, ExpiredDetails.areDeletedFirst(meta));
         }
         return reach.build();
     }

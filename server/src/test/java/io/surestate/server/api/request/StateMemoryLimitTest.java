@@ -11,6 +11,8 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestOutcome;
 import io.surestate.log.v1.SubmitJob;
+import io.surestate.server.error.Refused;
+import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.state.Change;
@@ -138,11 +140,11 @@ class StateMemoryLimitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 175000, live jobs: 175000 of 200000", "5000, 175, live tasks: 875000 of 1000000"})
-    void theLastJobsAndTasksAreKeptForOthersAndForAdmins(int tasks, int jobs, String message) {
+    @CsvSource({"1, 200000, live jobs: 200001", "5000, 200, live tasks: 1005000"})
+    void onePrincipalGetsTheWholeLimitOnJobsAndTasksAndOthersTheReserve(int tasks, int jobs, String message) {
         StateMemoryLimit memory = new StateMemoryLimit(1L << 40);
         Envelope loop = submitAs("loop", tasks);
-        ClusterState almost = plus(server.state(), loop, jobs - 1);
+        ClusterState almost = plus(new BatchCluster().server.state(), loop, jobs - 1);
         ClusterState full = plus(almost, loop, 1);
 
         assertThat(memory.refusal(almost, loop)).isEmpty();
@@ -178,11 +180,14 @@ class StateMemoryLimitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 438, secrets in tenant t0: 438 of 500", "25, 8750, secrets: 8750 of 10000"})
-    void theLastSecretsAreKeptForOthers(int tenants, int secrets, String message) {
+    @CsvSource({"1, 500, secrets in tenant t0: 501", "25, 10000, secrets: 10001"})
+    void onePrincipalGetsTheWholeLimitOnSecretsAndOthersTheReserve(int tenants, int secrets, String message) {
         StateMemoryLimit memory = new StateMemoryLimit(1L << 40);
-        ClusterState state = server.state();
+        ClusterState state = new BatchCluster().server.state();
         for (int i = 0; i < secrets; i++) {
+            if (i == secrets - 1) {
+                assertThat(memory.refusal(state, setSecret("loop", "new"))).isEmpty();
+            }
             Secret secret = Secret.newBuilder()
                     .setId("s" + i)
                     .setTenant("t" + i % tenants)
@@ -192,7 +197,8 @@ class StateMemoryLimitTest {
         }
 
         assertThat(memory.refusal(state, setSecret("loop", "new")).orElseThrow())
-                .hasMessageStartingWith(message);
+                .hasMessageStartingWith(message)
+                .matches(refused -> ((Refused) refused).detail().getCode() == ErrorCode.ERROR_CODE_ILLEGAL_STATE);
         assertThat(memory.refusal(state, setSecret("loop", "s0"))).isEmpty();
         assertThat(memory.refusal(state, setSecret("ada", "new"))).isEmpty();
     }

@@ -22,9 +22,15 @@ class FullHistoryTest {
     private int jobs;
 
     FullHistoryTest() {
+        limit(true);
+    }
+
+    private void limit(boolean detailsFirst) {
         cluster.run(Envelope.newBuilder()
                 .setSetHistoryLimits(SetHistoryLimits.newBuilder()
-                        .setLimits(HistoryLimits.newBuilder().setBytes(LogLimits.HISTORY_BYTES_MIN))));
+                        .setLimits(HistoryLimits.newBuilder()
+                                .setBytes(LogLimits.HISTORY_BYTES_MIN)
+                                .setDetailsFirst(detailsFirst))));
     }
 
     /** Only the details of a job are large, or else its record is too. */
@@ -66,6 +72,23 @@ class FullHistoryTest {
                 .hasSize(1);
         assertThat(cluster.view().state().meta().getHistoryMarks().getPurgedMillis())
                 .isZero();
+        assertCountIsTrue();
+    }
+
+    @Test
+    void jobsStayWholeUntilTheOperatorChoosesOtherwise() {
+        limit(false);
+        finish(50, false);
+
+        assertThat(cluster.view().history().jobsBefore("", 1_000))
+                .hasSizeBetween(30, 35)
+                .noneMatch(Job::getDetailsPurged);
+        assertThat(finished("job-0")).isEmpty();
+
+        limit(true);
+        finish(20, false);
+
+        assertThat(finished("job-25").orElseThrow().getDetailsPurged()).isTrue();
         assertCountIsTrue();
     }
 

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job.batch;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.DependencyKind;
+import io.surestate.api.Purges;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
@@ -74,7 +75,8 @@ final class DependencyCheck {
         Job target = jobs.findPinned(one.job()).orElse(null);
         if (target == null) {
             never.add(one);
-            problem = one + ", which does not exist";
+            problem = one + ", which does not exist"
+                    + Purges.hint(jobs.view().state().meta().getHistoryMarks(), one.job());
         } else if (hasHappened(one.kind(), target.getStatus())) {
             awaitDelay(one, target.getStatus());
         } else if (target.getStatus().getFinishedMillis() != 0) {

@@ -12,6 +12,8 @@ import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.replication.apply.ChangedJobs;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.Reserves;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Counts;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
@@ -138,7 +140,7 @@ public final class JobController implements Controller {
                         (done, failure) -> {
                             if (done == null
                                     || done.outcome().hasRejected()
-                                    || isFull(at.views().newest().state().counts())) {
+                                    || isFull(at.views().newest().state())) {
                                 retry(batch);
                             } else {
                                 resume();
@@ -147,9 +149,11 @@ public final class JobController implements Controller {
     }
 
     /** Apply may have skipped elements; trying again at once would fill the log. */
-    private static boolean isFull(Counts counts) {
-        return counts.liveJobs() >= JobLimits.LIVE_JOBS_MAX
-                || counts.liveTasks() > JobLimits.LIVE_TASKS_MAX - JobLimits.TASKS_PER_JOB_MAX;
+    private static boolean isFull(ClusterState state) {
+        Counts counts = state.counts();
+        return counts.liveJobs() >= Reserves.limit(state.meta(), JobLimits.LIVE_JOBS_MAX)
+                || counts.liveTasks()
+                        > Reserves.limit(state.meta(), JobLimits.LIVE_TASKS_MAX) - JobLimits.TASKS_PER_JOB_MAX;
     }
 
     private void resume() {

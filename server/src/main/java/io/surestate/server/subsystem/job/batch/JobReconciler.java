@@ -132,7 +132,12 @@ final class JobReconciler {
     private boolean exceedsShare(Job array) {
         FootprintTable footprints = view.state().footprints();
         String owner = array.getPrincipal();
-        return ObjectShares.refusal(owner, footprints.total(), footprints.of(owner), Footprint.ofSubmitted(array))
+        return ObjectShares.refusal(
+                        view.state().meta(),
+                        owner,
+                        footprints.total(),
+                        footprints.of(owner),
+                        Footprint.ofSubmitted(array))
                 .isPresent();
     }
 

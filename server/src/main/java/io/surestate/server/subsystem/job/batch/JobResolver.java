@@ -20,7 +20,7 @@ public record JobResolver(StateView view, String tenant) {
     }
 
     /** For a stored dependency, in which live jobs appear by uid: a name never means a job that was submitted later. */
-    Optional<Job> findPinned(String job) {
+    public Optional<Job> findPinned(String job) {
         return resolve(job, this::findPinned);
     }
 

@@ -5,6 +5,7 @@ import io.surestate.api.ElementRange;
 import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Names;
+import io.surestate.api.Purges;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.server.api.Authorizer;
@@ -70,7 +71,10 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
     public Job require(StateView view, String id) {
         return find(view, ElementRange.parse(id).map(ElementRange::array).orElse(id))
                 .orElseThrow(() -> ambiguity(view, id)
-                        .orElseGet(() -> notFound(id, "name, uid or number of a job of tenant " + tenant)));
+                        .orElseGet(() -> Refused.of(
+                                ErrorCode.ERROR_CODE_NOT_FOUND,
+                                Names.message("job", id, "name, uid or number of a job of tenant " + tenant)
+                                        + Purges.hint(view.state().meta().getHistoryMarks(), id))));
     }
 
     /** The job, unless there is none or the id is {@link #ambiguity ambiguous}. */
