@@ -11,7 +11,6 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestOutcome;
 import io.surestate.log.v1.SubmitJob;
-import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.decision.Caller;
@@ -198,7 +197,7 @@ class StateMemoryLimitTest {
 
         assertThat(memory.refusal(state, setSecret("loop", "new")).orElseThrow())
                 .hasMessageStartingWith(message)
-                .matches(refused -> ((Refused) refused).detail().getCode() == ErrorCode.ERROR_CODE_ILLEGAL_STATE);
+                .matches(refused -> refused.detail().getCode() == ErrorCode.ERROR_CODE_ILLEGAL_STATE);
         assertThat(memory.refusal(state, setSecret("loop", "s0"))).isEmpty();
         assertThat(memory.refusal(state, setSecret("ada", "new"))).isEmpty();
     }
