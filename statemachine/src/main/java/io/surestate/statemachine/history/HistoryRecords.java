@@ -7,6 +7,8 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.CapacityChange;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
+import io.surestate.log.v1.TrimmedEvent;
 import io.surestate.log.v1.TrimmedJob;
 import io.surestate.statemachine.row.CorruptStateException;
 import io.surestate.statemachine.row.HistoryRows;
@@ -75,6 +77,22 @@ public final class HistoryRecords {
                         .setRevision(HistoryRows.revision(value))
                         .setJob(job(value))
                         .build());
+    }
+
+    /** Returns the first rows of a job's events, as they are stored. */
+    public List<TrimmedEvent> eventRows(String uid, int limit) {
+        List<TrimmedEvent> rows = new ArrayList<>();
+        store.scan(Family.HISTORY, HistoryRows.events(uid), ByteString.EMPTY, (key, value) -> {
+            if (HistoryRows.revision(value) <= revision) {
+                rows.add(TrimmedEvent.newBuilder()
+                        .setOrdinal(HistoryRows.ordinalOfEvent(key))
+                        .setRevision(HistoryRows.revision(value))
+                        .setEvent(StoredHistory.parse(JobEvent.parser(), value))
+                        .build());
+            }
+            return rows.size() < limit;
+        });
+        return rows;
     }
 
     /** Returns the size of the rows of a finished job, up to so many of them. */

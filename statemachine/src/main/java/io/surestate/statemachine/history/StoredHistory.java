@@ -128,7 +128,12 @@ public record StoredHistory(StateStore store, HistoryIndex indexes, long revisio
                 HistoryRows.events(jobUid),
                 HistoryRows.event(jobUid, Math.max(0, fromOrdinal)),
                 collect(page, JobEvent.parser(), limit));
-        return List.copyOf(page);
+        // The events of a job without details do not repeat its uid.
+        return page.stream()
+                .map(event -> event.getJobUid().isEmpty()
+                        ? event.toBuilder().setJobUid(jobUid).build()
+                        : event)
+                .toList();
     }
 
     @Override

@@ -94,6 +94,11 @@ public final class HistoryRows {
         return new KeyWriter(EVENT).text(uid).number(ordinal).done();
     }
 
+    /** Returns the ordinal in the key of an event. */
+    public static int ordinalOfEvent(ByteString key) {
+        return key.substring(key.size() - Integer.BYTES).asReadOnlyByteBuffer().getInt();
+    }
+
     public static ByteString allocations() {
         return new KeyWriter(ALLOCATION).done();
     }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Task;
+import io.surestate.log.v1.TrimmedEvent;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
@@ -63,7 +64,10 @@ final class TouchedRows implements Change.Visitor<Integer> {
     public Integer jobTrimmed(Change.JobTrimmed change) {
         Job job = change.row().getJob();
         history.put(HistoryRows.job(job.getUid()), encoder(change.row().getRevision(), job));
-        return 1;
+        for (TrimmedEvent row : change.row().getEventsList()) {
+            history.put(HistoryRows.event(job.getUid(), row.getOrdinal()), encoder(row.getRevision(), row.getEvent()));
+        }
+        return 1 + change.row().getEventsCount();
     }
 
     @Override

@@ -3,7 +3,10 @@ package io.surestate.server.subsystem.history;
 import io.surestate.api.JobFilters;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
+import io.surestate.api.v1.JobEventKind;
 import io.surestate.log.v1.DeleteHistory;
+import io.surestate.log.v1.TrimmedEvent;
 import io.surestate.log.v1.TrimmedJob;
 import io.surestate.server.api.JobSummary;
 import io.surestate.statemachine.StateView;
@@ -23,6 +26,14 @@ public final class ExpiredDetails {
 
     private static final int JOBS_MAX = 1_000;
     private static final int COMMAND_BYTES_MAX = 1 << 20;
+    /** Later events of a job stay as they are. */
+    private static final int EVENTS_MAX = 100;
+    /** The messages of these events only sum up what the job and its tasks tell too. */
+    private static final Set<JobEventKind> ROUTINE = Set.of(
+            JobEventKind.JOB_EVENT_KIND_SUBMITTED,
+            JobEventKind.JOB_EVENT_KIND_ALLOCATED,
+            JobEventKind.JOB_EVENT_KIND_STARTED);
+
     private static final JobSummary SUMMARY = new JobSummary(Set.copyOf(JobFilters.LISTED_VARIABLES));
 
     private ExpiredDetails() {}
@@ -32,9 +43,9 @@ public final class ExpiredDetails {
         return meta.getHistoryLimits().getDetailsFirst() && meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
     }
 
-    /** Returns what remains of a job. */
-    public static Job record(Job job) {
-        return SUMMARY.apply(job).toBuilder().setDetailsPurged(true).build();
+    /** Returns the bytes that a finished job takes less without its details. */
+    public static int bytesOf(HistoryRecords records, Job job) {
+        return trim(records, TrimmedJob.newBuilder().setJob(job));
     }
 
     /** Returns the next batch, or nothing if there is room or no details are old enough. */
@@ -65,7 +76,7 @@ public final class ExpiredDetails {
                 break;
             }
             command.setTrimmed(position).setEndedMillis(Math.max(command.getEndedMillis(), ended));
-            commandBytes += row.map(found -> trim(found, command)).orElse(0);
+            commandBytes += row.map(found -> add(records, found, command)).orElse(0);
         }
         return command.getTrimmed().isEmpty() ? Optional.empty() : Optional.of(command.build());
     }
@@ -77,14 +88,36 @@ public final class ExpiredDetails {
                 .reduce(nowMillis, Math::min);
     }
 
-    /** Returns the bytes that it adds to the command. A job whose details take no room keeps them. */
-    private static int trim(TrimmedJob row, DeleteHistory.Builder command) {
-        Job record = record(row.getJob());
+    /** Returns the bytes that it adds to the command. A job whose details take no room keeps them, and can still be requeued. */
+    private static int add(HistoryRecords records, TrimmedJob row, DeleteHistory.Builder command) {
+        TrimmedJob.Builder trimmed = row.toBuilder();
+        int freed = trim(records, trimmed);
+        if (freed == 0) {
+            return 0;
+        }
+        TrimmedJob done = trimmed.build();
+        command.addTrimmedJobs(done).setBytes(command.getBytes() + freed);
+        return done.getSerializedSize();
+    }
+
+    /** Makes the row what remains of its job, and returns the bytes that this frees. */
+    private static int trim(HistoryRecords records, TrimmedJob.Builder row) {
+        Job record =
+                SUMMARY.apply(row.getJob()).toBuilder().setDetailsPurged(true).build();
         int freed = row.getJob().getSerializedSize() - record.getSerializedSize();
         if (freed <= 0) {
             return 0;
         }
-        command.addTrimmedJobs(row.toBuilder().setJob(record)).setBytes(command.getBytes() + freed);
-        return record.getSerializedSize();
+        row.setJob(record);
+        for (TrimmedEvent stored : records.eventRows(record.getUid(), EVENTS_MAX)) {
+            JobEvent.Builder event = stored.getEvent().toBuilder().clearJobUid();
+            if (ROUTINE.contains(event.getKind())) {
+                event.clearMessage();
+            }
+            JobEvent shorter = event.build();
+            freed += stored.getEvent().getSerializedSize() - shorter.getSerializedSize();
+            row.addEvents(stored.toBuilder().setEvent(shorter));
+        }
+        return freed;
     }
 }

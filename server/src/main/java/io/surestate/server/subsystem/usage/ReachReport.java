@@ -60,12 +60,7 @@ final class ReachReport {
                 .average()
                 .orElse(1);
         double details = newest.stream()
-                .mapToLong(job -> trims
-                        ? Math.max(
-                                0,
-                                job.getSerializedSize()
-                                        - ExpiredDetails.record(job).getSerializedSize())
-                        : 0)
+                .mapToLong(job -> trims ? ExpiredDetails.bytesOf(view.history().records(), job) : 0)
                 .average()
                 .orElse(0);
         HistoryLimits limits = view.state().meta().getHistoryLimits();

@@ -105,7 +105,10 @@ final class ChangeBytes implements Change.Visitor<Integer> {
 
     @Override
     public Integer jobTrimmed(Change.JobTrimmed change) {
-        return Math.toIntExact(HeapSize.of(change.row().getJob()));
+        return Math.toIntExact(HeapSize.of(change.row().getJob())
+                + change.row().getEventsList().stream()
+                        .mapToLong(HeapSize::ofEntity)
+                        .sum());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.HistoryMarks;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetHistoryLimits;
@@ -72,6 +73,30 @@ class FullHistoryTest {
                 .hasSize(1);
         assertThat(cluster.view().state().meta().getHistoryMarks().getPurgedMillis())
                 .isZero();
+        assertCountIsTrue();
+    }
+
+    @Test
+    void eventsLoseOnlyTheMessagesThatCountTasks() {
+        String uid = cluster.submit("failing", spec -> spec.getGroupsBuilder(0).addCommand("x".repeat(1_000)))
+                .getUid();
+        cluster.fail("failing");
+        List<JobEvent> before = cluster.view().history().events(uid, 0, 100);
+        long bytes = cluster.view().history().records().bytesOf(cluster.job("failing"), 100);
+
+        finish(50, false);
+
+        List<JobEvent> after = cluster.view().history().events(uid, 0, 100);
+        assertThat(after.subList(3, after.size()))
+                .isEqualTo(before.subList(3, before.size()))
+                .anyMatch(event -> !event.getMessage().isEmpty());
+        assertThat(after.subList(0, 3))
+                .isEqualTo(before.stream()
+                        .limit(3)
+                        .map(event -> event.toBuilder().clearMessage().build())
+                        .toList());
+        assertThat(cluster.view().history().records().bytesOf(cluster.job("failing"), 100))
+                .isLessThan(bytes - 1_000 - (long) before.size() * uid.length());
         assertCountIsTrue();
     }
 
