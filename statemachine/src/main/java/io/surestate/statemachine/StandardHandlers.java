@@ -154,6 +154,7 @@ final class StandardHandlers implements CommandHandlers {
             case SET_HISTORY_LIMITS ->
                 history.setLimits(txn, envelope.getSetHistoryLimits().getLimits());
             case DELETE_HISTORY -> history.delete(txn, envelope.getDeleteHistory());
+            case PUT_LOSS_SUMS -> history.putLosses(txn, envelope.getPutLossSums());
             case PUT_USAGE_SUMS -> history.putSums(txn, envelope.getPutUsageSums());
             case COUNT_HISTORY -> history.count(txn, envelope.getCountHistory());
             case PUT_RESOURCES -> resources.put(txn, caller, envelope.getPutResources());

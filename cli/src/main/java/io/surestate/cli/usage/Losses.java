@@ -62,6 +62,13 @@ record Losses(CliContext context, Session session, Usage.Format format) {
                     .println(
                             "Some history of this period is missing, so its time has a wrong cause; see ssctl cluster history.");
         }
+        if (statement.getApproximate()) {
+            context.err()
+                    .println("The period cuts a half hour whose jobs were purged, and has a proportional part of it.");
+        }
+        if (statement.getApproximateShares()) {
+            context.err().println("The hours of jobs and nodes are estimated from the largest of each day.");
+        }
         return ExitCode.DONE;
     }
 }

@@ -12,8 +12,10 @@ import io.surestate.api.v1.LossCause;
 import io.surestate.api.v1.NodeWait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -42,6 +44,30 @@ public record JobTimeline(NavigableMap<Long, LossCause> causes, List<long[]> wai
      * @param silentSinceMillis since when a node of its tasks does not answer, or 0
      */
     public record Present(long nowMillis, long stalledMillis, long silentSinceMillis) {}
+
+    /** Returns the start of the run that goes on at a time. The causes within a run may change until it ends. */
+    public OptionalLong runStartAt(long millis) {
+        OptionalLong start = OptionalLong.empty();
+        for (Map.Entry<Long, LossCause> period :
+                causes.headMap(millis, true).descendingMap().entrySet()) {
+            if (period.getValue() == LossCause.LOSS_CAUSE_START_UP) {
+                break;
+            }
+            start = OptionalLong.of(period.getKey());
+        }
+        return start;
+    }
+
+    /** Returns the causes in which the whole run that goes on at a time is work. */
+    public NavigableMap<Long, LossCause> provisionalAt(long millis) {
+        OptionalLong start = runStartAt(millis);
+        if (start.isEmpty()) {
+            return causes;
+        }
+        NavigableMap<Long, LossCause> provisional = new TreeMap<>(causes.headMap(start.getAsLong(), false));
+        provisional.put(start.getAsLong(), LossCause.LOSS_CAUSE_WORK);
+        return provisional;
+    }
 
     private static List<long[]> waits(Job job, List<JobEvent> events, long eligibleMillis, long nowMillis) {
         List<long[]> waits = new ArrayList<>();

@@ -5,30 +5,43 @@ import io.surestate.api.v1.NodeCapacity;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Divides the capacity of nodes among the causes. A device that is held has the cause of its holder. A free one has the
  * first of these that applies: switched off, down, held back, free while jobs waited, no demand. Single use.
  */
 public final class LossAccounting {
-    private final LossTally tally = new LossTally();
+    private final LossSink sink;
     private final Demand demand;
-    private final String tenant;
 
     /** Maps each time to the change in the number of free devices. */
     private final NavigableMap<Long, Long> freeChanges = new TreeMap<>();
 
-    private LossAccounting(Demand demand, String tenant) {
-        this.demand = demand;
-        this.tenant = tenant;
+    /** Describes a time that includes its start but not its end. No period that is passed on reaches across a multiple of the unit. */
+    public record Window(long start, long end, long unit) {
+        public Window(long start, long end) {
+            this(start, end, Long.MAX_VALUE);
+        }
+
+        /** Returns the start, the multiples of the unit within, and the end. */
+        public LongStream bounds() {
+            LongStream multiples =
+                    LongStream.rangeClosed(start / unit + 1, (end - 1) / unit).map(n -> n * unit);
+            return LongStream.concat(LongStream.concat(LongStream.of(start), multiples), LongStream.of(end));
+        }
     }
 
-    /** Counts what the tenant held, or all capacity if no tenant is given. */
-    public static LossTally of(Map<String, NodeTimeline> nodes, Demand demand, long start, long end, String tenant) {
-        LossAccounting accounting = new LossAccounting(demand, tenant);
-        nodes.forEach((name, node) -> node.forEachPeriod(start, end, period -> accounting.add(name, period)));
+    private LossAccounting(Demand demand, LossSink sink) {
+        this.demand = demand;
+        this.sink = sink;
+    }
+
+    /** Passes all capacity of the window to the sink. */
+    public static void divide(Map<String, NodeTimeline> nodes, Demand demand, Window window, LossSink sink) {
+        LossAccounting accounting = new LossAccounting(demand, sink);
+        nodes.forEach((name, node) -> node.forEachPeriod(window, period -> accounting.add(name, period)));
         accounting.attributeFreeTime();
-        return accounting.tally;
     }
 
     private void add(String node, NodeTimeline.Period period) {
@@ -39,27 +52,22 @@ public final class LossAccounting {
             // A node may have lost devices that are still held.
             long held = Math.min(left, use.milli());
             left -= held;
-            if (tenant.isEmpty() || tenant.equals(use.owner().tenant())) {
-                tally.add(use.cause(), node, held * millis);
-                tally.attribute(use.cause(), use.owner(), held * millis);
-            }
-        }
-        if (!tenant.isEmpty()) {
-            return;
+            sink.held(period.from(), use.cause(), node, use.owner(), held * millis);
         }
         long unusable =
                 capacity.getOff() ? left : Math.min(left, capacity.getDevicesMilli() - capacity.getUsableMilli());
-        tally.add(
+        sink.free(
+                period.from(),
                 capacity.getOff() ? LossCause.LOSS_CAUSE_SWITCHED_OFF : LossCause.LOSS_CAUSE_DOWN,
                 node,
                 unusable * millis);
         long free = left - unusable;
         if (period.heldBack()) {
-            tally.add(LossCause.LOSS_CAUSE_HELD_BACK, node, free * millis);
+            sink.free(period.from(), LossCause.LOSS_CAUSE_HELD_BACK, node, free * millis);
         } else if (free > 0) {
             long waited = demand.waited(period.from(), period.to());
-            tally.add(LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, node, free * waited);
-            tally.add(LossCause.LOSS_CAUSE_NO_DEMAND, node, free * (millis - waited));
+            sink.free(period.from(), LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, node, free * waited);
+            sink.free(period.from(), LossCause.LOSS_CAUSE_NO_DEMAND, node, free * (millis - waited));
             freeChanges.merge(period.from(), free, Long::sum);
             freeChanges.merge(period.to(), -free, Long::sum);
         }
@@ -75,11 +83,8 @@ public final class LossAccounting {
         for (Map.Entry<Long, Long> change : freeChanges.entrySet()) {
             long devices = free;
             if (devices > 0) {
-                demand.forEachJob(
-                        since,
-                        change.getKey(),
-                        (job, millis) ->
-                                tally.attribute(LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, job, devices * millis));
+                long from = since;
+                demand.forEachJob(from, change.getKey(), (job, millis) -> sink.waited(from, job, devices * millis));
             }
             free += change.getValue();
             since = change.getKey();

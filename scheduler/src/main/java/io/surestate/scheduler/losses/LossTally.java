@@ -13,10 +13,11 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** Sums device time by cause, and within each by job and by node. Amounts are milli-devices times milliseconds. Not thread-safe. */
-public final class LossTally {
+public final class LossTally implements LossSink {
     private static final double PER_DEVICE_HOUR = 1_000 * 3_600_000.0;
 
     private final Map<LossCause, Sums> byCause = new EnumMap<>(LossCause.class);
+    private final String tenant;
 
     private static final class Sums {
         private long total;
@@ -25,6 +26,12 @@ public final class LossTally {
     }
 
     public LossTally() {
+        this("");
+    }
+
+    /** Counts what the tenant held, or all capacity if no tenant is given. */
+    public LossTally(String tenant) {
+        this.tenant = tenant;
         EnumSet.range(LossCause.LOSS_CAUSE_WORK, LossCause.LOSS_CAUSE_LOST_NODE)
                 .forEach(cause -> byCause.put(cause, new Sums()));
     }
@@ -33,17 +40,44 @@ public final class LossTally {
         return Objects.requireNonNull(byCause.get(cause));
     }
 
+    @Override
+    public void held(long atMillis, LossCause cause, String node, Owner owner, long amount) {
+        if (tenant.isEmpty() || tenant.equals(owner.tenant())) {
+            add(cause, node, amount);
+            attribute(cause, owner, amount);
+        }
+    }
+
+    @Override
+    public void free(long atMillis, LossCause cause, String node, long amount) {
+        if (tenant.isEmpty()) {
+            add(cause, node, amount);
+        }
+    }
+
+    @Override
+    public void waited(long atMillis, Owner job, long amount) {
+        if (tenant.isEmpty()) {
+            attribute(LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, job, amount);
+        }
+    }
+
     /** Adds an amount to a cause, and to a node unless that is empty. */
     public void add(LossCause cause, String node, long amount) {
         of(cause).total += amount;
-        if (amount > 0 && !node.isEmpty()) {
+        attribute(cause, node, amount);
+    }
+
+    /** Attributes a part of what was added to a node. */
+    public void attribute(LossCause cause, String node, long amount) {
+        if (amount != 0 && !node.isEmpty()) {
             of(cause).nodes.merge(node, amount, Long::sum);
         }
     }
 
     /** Attributes a part of what was added to a job. */
     public void attribute(LossCause cause, Owner job, long amount) {
-        if (amount > 0) {
+        if (amount != 0) {
             of(cause).jobs.merge(job, amount, Long::sum);
         }
     }
@@ -74,6 +108,7 @@ public final class LossTally {
 
     private static <K> List<LossShare> largest(Map<K, Long> amounts, int limit, Function<K, LossShare.Builder> named) {
         return amounts.entrySet().stream()
+                .filter(entry -> entry.getValue() > 0)
                 .map(entry -> named.apply(entry.getKey())
                         .setDeviceHours(entry.getValue() / PER_DEVICE_HOUR)
                         .build())

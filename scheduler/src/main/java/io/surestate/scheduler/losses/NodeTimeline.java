@@ -38,6 +38,10 @@ public final class NodeTimeline {
         capacities.putIfAbsent(from, capacity);
     }
 
+    public boolean hasDevices() {
+        return capacities.values().stream().anyMatch(capacity -> capacity.getDevicesMilli() > 0);
+    }
+
     public void add(Use use) {
         if (use.to() > use.from()) {
             uses.add(use);
@@ -54,15 +58,15 @@ public final class NodeTimeline {
     /** A period in which nothing changed. Its uses are in the order in which they count. */
     record Period(long from, long to, NodeCapacity capacity, List<Use> uses, boolean heldBack) {}
 
-    /** Passes the periods between two times in order. Their lists are valid only during the call. */
-    void forEachPeriod(long start, long end, Consumer<Period> action) {
+    /** Passes the periods of a window in order. Their lists are valid only during the call. */
+    void forEachPeriod(LossAccounting.Window window, Consumer<Period> action) {
         long[] bounds = Stream.of(
-                        LongStream.of(start, end),
+                        window.bounds(),
                         capacities.keySet().stream().mapToLong(Long::longValue),
                         holdBacks.keySet().stream().mapToLong(Long::longValue),
                         uses.stream().flatMapToLong(use -> LongStream.of(use.from(), use.to())))
                 .flatMapToLong(Function.identity())
-                .filter(time -> time <= end)
+                .filter(time -> time <= window.end())
                 .sorted()
                 .distinct()
                 .toArray();
@@ -79,7 +83,7 @@ public final class NodeTimeline {
             }
             present.removeIf(use -> use.to() <= from);
             Map.Entry<Long, NodeCapacity> capacity = capacities.floorEntry(from);
-            if (from >= start && capacity != null) {
+            if (from >= window.start() && capacity != null) {
                 action.accept(new Period(from, bounds[at + 1], capacity.getValue(), present, holding > 0));
             }
         }

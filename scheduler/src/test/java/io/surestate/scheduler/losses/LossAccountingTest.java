@@ -114,9 +114,10 @@ class LossAccountingTest {
     }
 
     private LossStatement statement(int[] window, String tenant) {
-        return LossAccounting.of(nodes, new Demand(waits), 1_000L * window[0], 1_000L * window[1], tenant)
-                .statement(0, 0, 1_000)
-                .build();
+        LossTally tally = new LossTally(tenant);
+        LossAccounting.divide(
+                nodes, new Demand(waits), new LossAccounting.Window(1_000L * window[0], 1_000L * window[1]), tally);
+        return tally.statement(0, 0, 1_000).build();
     }
 
     private static long seconds(List<LossShare> shares) {

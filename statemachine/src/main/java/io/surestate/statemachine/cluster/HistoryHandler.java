@@ -8,6 +8,7 @@ import io.surestate.api.v1.HistoryMarks;
 import io.surestate.log.v1.CountHistory;
 import io.surestate.log.v1.DeleteHistory;
 import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.PutLossSums;
 import io.surestate.log.v1.PutUsageSums;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
@@ -125,6 +126,25 @@ public final class HistoryHandler {
                 .setHistoryMarks(marks.toBuilder()
                         .setSummed(command.getSummed())
                         .setCapacitySummedMillis(command.getCapacitySummedMillis()))
+                .build()));
+        return Outcomes.accepted();
+    }
+
+    public Outcome putLosses(StateTransaction txn, PutLossSums command) {
+        ClusterMeta meta = txn.state().meta();
+        HistoryMarks.Builder marks = meta.getHistoryMarks().toBuilder();
+        if (!txn.hasLevel(FeatureLevels.USAGE_SUMS)) {
+            return Outcomes.needsLevel(meta, FeatureLevels.USAGE_SUMS);
+        }
+        if (command.getSummedMillisBefore() != marks.getLossesSummedMillis()) {
+            return stale("sums of losses up to", command.getSummedMillisBefore(), marks.getLossesSummedMillis());
+        }
+        if (marks.getLossesSummedMillis() == 0) {
+            marks.setLossesFromMillis(command.getStartMillis());
+        }
+        command.getDaysList().forEach(day -> txn.add(new Change.LossesSummed(day)));
+        txn.add(new Change.MetaPut(meta.toBuilder()
+                .setHistoryMarks(marks.setLossesSummedMillis(command.getEndMillis()))
                 .build()));
         return Outcomes.accepted();
     }

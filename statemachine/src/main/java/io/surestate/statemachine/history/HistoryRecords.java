@@ -69,6 +69,17 @@ public final class HistoryRecords {
         return StoredSums.positionsAfter(store, IndexRows.endedJobs(), position, revision, limit);
     }
 
+    /** Returns the time of the oldest change of capacity, or the submission of the first job to finish, but no later than a limit. */
+    public long firstMillis(long limitMillis) {
+        long firstJob = endedAfter("", 1).stream()
+                .flatMap(position -> row(IndexRows.idAt(position)).stream())
+                .mapToLong(row -> row.getJob().getCreatedMillis())
+                .reduce(limitMillis, Math::min);
+        return capacityChangesAfter("", 1).records().stream()
+                .mapToLong(HistoryRecord::createdMillis)
+                .reduce(firstJob, Math::min);
+    }
+
     /** Returns the row of a job that has finished and was not requeued. */
     public Optional<TrimmedJob> row(String uid) {
         return store.get(Family.HISTORY, HistoryRows.job(uid))
@@ -126,11 +137,14 @@ public final class HistoryRecords {
     private HistoryRecord record(Head job, int rowsMax) {
         Rows rows = new Rows(rowsMax);
         boolean over = true;
+        long endedMillis = job.finishedMillis;
         for (String id : allocationsOf(job.uid, rowsMax)) {
             if (rows.isFull()) {
                 break;
             }
-            over &= isOver(rows.addAllocation(id));
+            Allocation last = rows.addAllocation(id);
+            over &= isOver(last);
+            endedMillis = Math.max(endedMillis, last.getChangedMillis());
             rows.add(HistoryRows.allocationOfJob(job.uid, id), 0);
         }
         rows.scan(HistoryRows.tasks(job.uid));
@@ -144,7 +158,7 @@ public final class HistoryRecords {
                 job.uid,
                 true,
                 job.createdMillis,
-                over ? job.finishedMillis : 0,
+                over ? endedMillis : 0,
                 rows.keys,
                 rows.bytes,
                 whole,

@@ -1,6 +1,9 @@
 package io.surestate.statemachine.history;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.surestate.log.v1.LossDay;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.row.HistoryRows;
 import io.surestate.statemachine.row.IndexRows;
@@ -11,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads the sums of usage, and what is not in them yet, as of one revision. As {@link HistoryReader}, never on the apply thread. */
+/** Reads the sums of usage and of losses, and what is not in them yet, as of one revision. As {@link HistoryReader}, never on the apply thread. */
 public record StoredSums(StateStore store, long revision) {
     /** Sums are replaced in place, and this view is older than some that were read. A newer view can read them. */
     public static final class OutdatedViewException extends RuntimeException {
@@ -39,30 +42,46 @@ public record StoredSums(StateStore store, long revision) {
 
     /** Returns the stored sums, with their half hours, that have the day, account and key of these. */
     public Optional<UsageDay> find(UsageDay day) {
-        return store.get(Family.HISTORY, HistoryRows.usageDay(day, true)).map(this::parse);
+        return store.get(Family.HISTORY, HistoryRows.usageDay(day, true)).map(value -> parse(UsageDay.parser(), value));
     }
 
     /** Visits the sums of the days from the first and before the end. */
     public void visit(int firstDay, int endDay, boolean halfHours, Consumer<UsageDay> visitor) {
-        ByteString end = HistoryRows.usageDays(endDay, halfHours);
-        store.scan(
-                Family.HISTORY,
+        scan(
                 HistoryRows.usageDays(halfHours),
                 HistoryRows.usageDays(firstDay, halfHours),
-                (key, value) -> {
-                    boolean within =
-                            ByteString.unsignedLexicographicalComparator().compare(key, end) < 0;
-                    if (within) {
-                        visitor.accept(parse(value));
-                    }
-                    return within;
-                });
+                HistoryRows.usageDays(endDay, halfHours),
+                value -> visitor.accept(parse(UsageDay.parser(), value)));
     }
 
-    private UsageDay parse(ByteString value) {
+    /** Returns the stored losses that have the tenant, day and cause of these. */
+    public Optional<LossDay> find(LossDay day) {
+        return store.get(Family.HISTORY, HistoryRows.lossDay(day)).map(value -> parse(LossDay.parser(), value));
+    }
+
+    /** Visits the losses of a tenant, or the cluster's for an empty name, in the days from the first and before the end. */
+    public void visitLosses(String tenant, int firstDay, int endDay, Consumer<LossDay> visitor) {
+        scan(
+                HistoryRows.lossDays(tenant),
+                HistoryRows.lossDays(tenant, firstDay),
+                HistoryRows.lossDays(tenant, endDay),
+                value -> visitor.accept(parse(LossDay.parser(), value)));
+    }
+
+    private void scan(ByteString prefix, ByteString from, ByteString end, Consumer<ByteString> visitor) {
+        store.scan(Family.HISTORY, prefix, from, (key, value) -> {
+            boolean within = ByteString.unsignedLexicographicalComparator().compare(key, end) < 0;
+            if (within) {
+                visitor.accept(value);
+            }
+            return within;
+        });
+    }
+
+    private <M extends MessageLite> M parse(Parser<M> parser, ByteString value) {
         if (HistoryRows.revision(value) > revision) {
             throw new OutdatedViewException(revision);
         }
-        return StoredHistory.parse(UsageDay.parser(), value);
+        return StoredHistory.parse(parser, value);
     }
 }

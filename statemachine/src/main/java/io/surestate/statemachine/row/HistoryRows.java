@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.surestate.api.v1.UsageKey;
+import io.surestate.log.v1.LossDay;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.state.Ids;
 import java.io.IOException;
@@ -27,6 +28,7 @@ public final class HistoryRows {
     private static final int CAPACITY = 8;
     private static final int USAGE_TOTAL = 9;
     private static final int USAGE_HALF_HOURS = 10;
+    private static final int LOSSES = 11;
 
     private HistoryRows() {}
 
@@ -141,6 +143,23 @@ public final class HistoryRows {
 
     private static KeyWriter usageTable(boolean halfHours) {
         return new KeyWriter(halfHours ? USAGE_HALF_HOURS : USAGE_TOTAL);
+    }
+
+    /** Returns the prefix of the sums of a tenant's losses, or the cluster's for an empty name. Earlier days come first. */
+    public static ByteString lossDays(String tenant) {
+        return new KeyWriter(LOSSES).text(tenant).done();
+    }
+
+    public static ByteString lossDays(String tenant, int day) {
+        return new KeyWriter(LOSSES).text(tenant).number(day).done();
+    }
+
+    public static ByteString lossDay(LossDay day) {
+        return new KeyWriter(LOSSES)
+                .text(day.getTenant())
+                .number(day.getDay())
+                .number(day.getCauseValue())
+                .done();
     }
 
     /** Returns the revision in the key of a change of an allocation. */

@@ -71,6 +71,12 @@ final class TouchedRows implements Change.Visitor<Integer> {
     }
 
     @Override
+    public Integer lossesSummed(Change.LossesSummed change) {
+        history.put(HistoryRows.lossDay(change.day()), encoder(revision, change.day()));
+        return 1;
+    }
+
+    @Override
     public Integer usageSummed(Change.UsageSummed change) {
         UsageDay day = change.day();
         history.put(HistoryRows.usageDay(day, true), encoder(revision, day));

@@ -11,6 +11,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
+import io.surestate.log.v1.LossDay;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
 import io.surestate.log.v1.TrimmedJob;
@@ -60,6 +61,8 @@ public sealed interface Change {
         R jobTrimmed(JobTrimmed change);
 
         R usageSummed(UsageSummed change);
+
+        R lossesSummed(LossesSummed change);
     }
 
     <R> R accept(Visitor<R> visitor);
@@ -200,6 +203,14 @@ public sealed interface Change {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.usageSummed(this);
+        }
+    }
+
+    /** The losses of a day are new or changed. They do not count towards the history's size. */
+    record LossesSummed(LossDay day) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.lossesSummed(this);
         }
     }
 

@@ -51,6 +51,11 @@ public final class HistoryBytes implements Change.Visitor<Long> {
     }
 
     @Override
+    public Long lossesSummed(Change.LossesSummed change) {
+        return 0L;
+    }
+
+    @Override
     public Long usageSummed(Change.UsageSummed change) {
         return 0L;
     }

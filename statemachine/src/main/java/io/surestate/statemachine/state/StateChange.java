@@ -123,6 +123,11 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     }
 
     @Override
+    public ClusterState lossesSummed(Change.LossesSummed change) {
+        return state;
+    }
+
+    @Override
     public ClusterState usageSummed(Change.UsageSummed change) {
         return state;
     }

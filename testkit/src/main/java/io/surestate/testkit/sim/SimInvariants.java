@@ -14,6 +14,7 @@ import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.testkit.check.AccountRules;
 import io.surestate.testkit.check.AppliedHistory;
 import io.surestate.testkit.check.BudgetRules;
 import io.surestate.testkit.check.EntryRules;
@@ -38,12 +39,13 @@ final class SimInvariants {
     private static final long AHEAD_MILLIS_MAX = 60_000;
 
     private static final int WATCH_BATCH = 1_000;
+    private static final int REVISIONS_PER_REPORT = 16;
     private static final int STATES_KEPT = 16;
     private static final long QUIET_MILLIS = 10_000;
 
     private final SimWorld world;
     private final AppliedHistory history = new AppliedHistory();
-    private final SimUsage usage = new SimUsage();
+    private final AccountRules accounts = new AccountRules();
     private final EntryRules rules = new EntryRules();
     private final RequestRules requests = new RequestRules();
     private final LedgerRules ledger = new LedgerRules();
@@ -136,7 +138,7 @@ final class SimInvariants {
         if (entry.changes().stream().anyMatch(SimInvariants::isActivity)) {
             activeMillis = world.events().nowMillis();
         }
-        usage.add(entry);
+        accounts.add(entry);
         world.results().applied(entry);
         boolean fences = world.oracle().entry(entry.revision()).entry().stream()
                 .flatMap(logged -> logged.getCommandsList().stream())
@@ -208,6 +210,9 @@ final class SimInvariants {
             }
             if (conserved == history.newest()) {
                 expectNone(losses.check(view.state()));
+                if (conserved % REVISIONS_PER_REPORT == 0) {
+                    expectNone(accounts.check(view, core.agents().telemetry()));
+                }
             }
             List<String> problems = Conservation.problems(view.state());
             expect(problems.isEmpty(), "conservation at " + view.revision() + " on " + server + ": " + problems);
@@ -327,7 +332,8 @@ final class SimInvariants {
     void checkEnds() {
         for (SimServer server : world.servers()) {
             StateView view = server.core().orElseThrow().applyLoop().views().newest();
-            expectNone(usage.differs(server.core().orElseThrow()));
+            expectNone(accounts.checkTotals(
+                    view, server.core().orElseThrow().agents().telemetry()));
             for (Map.Entry<String, Job> submitted : history.submitted().entrySet()) {
                 Optional<Job> job = view.history().job(submitted.getKey());
                 expect(job.isPresent(), "job " + submitted.getKey() + " is not in the history of " + server.id());

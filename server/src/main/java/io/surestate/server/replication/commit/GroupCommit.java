@@ -181,6 +181,7 @@ public final class GroupCommit {
                     DELETE_HISTORY,
                     COUNT_HISTORY,
                     PUT_USAGE_SUMS,
+                    PUT_LOSS_SUMS,
                     RELEASE_HOLD,
                     RELEASE_ALLOCATIONS,
                     FENCE_NODE,

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.history;
 import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.log.v1.DeleteHistory;
+import io.surestate.server.subsystem.losses.LossSummation;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.cluster.WallOffset;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -26,8 +27,13 @@ final class ExpiredHistory {
      * @param command deletes what was found; without rows where there was nothing
      * @param more whether what comes after {@code reached} may be due too
      * @param reached id of the record that was looked at last; empty = none
+     * @param awaitsLosses says that the next record is due, but not yet in the sums of losses
      */
-    record Found(DeleteHistory command, boolean more, String reached) {}
+    record Found(DeleteHistory command, boolean more, String reached, boolean awaitsLosses) {
+        Found(DeleteHistory command, boolean more, String reached) {
+            this(command, more, reached, false);
+        }
+    }
 
     /** @param after id of the record that was looked at last; empty = from the oldest on */
     static Found next(StateView view, long nowMillis, String after) {
@@ -69,6 +75,9 @@ final class ExpiredHistory {
                     && (excess > 0 || record.endedMillis() < endedBefore)
                     && !needed.contains(record)
                     && !isUnsummedCapacity(meta, record)) {
+                if (isInUnsummedLosses(meta, nowMillis, record)) {
+                    return new Found(command.build(), false, reached, true);
+                }
                 command.setCreatedMillis(
                         command.getRowsCount() == 0
                                 ? record.createdMillis()
@@ -95,6 +104,13 @@ final class ExpiredHistory {
     private static boolean isUnsummed(ClusterMeta meta, HistoryRecord record) {
         return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
                 && record.lastRelease().compareTo(meta.getHistoryMarks().getSummed()) > 0;
+    }
+
+    /** A record that a wrong clock has dated in the future does not wait. */
+    private static boolean isInUnsummedLosses(ClusterMeta meta, long nowMillis, HistoryRecord record) {
+        return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
+                && record.endedMillis() >= meta.getHistoryMarks().getLossesSummedMillis()
+                && record.endedMillis() <= LossSummation.reachMillis(meta, nowMillis);
     }
 
     private static boolean isUnsummedCapacity(ClusterMeta meta, HistoryRecord record) {

@@ -10,6 +10,7 @@ import io.surestate.server.controller.Proposals;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.history.ExpiredHistory.Found;
+import io.surestate.server.subsystem.losses.LossSummation;
 import io.surestate.server.subsystem.sums.UsageSummation;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes turns between adding history to the sums of usage and deleting what is beyond the cluster's limits, through the log. It has one reading or proposal at a time. */
+/** Takes turns between adding history to the sums of usage, adding it to those of losses, and deleting what is beyond the cluster's limits, through the log. It has one reading or proposal at a time. */
 public final class HistoryRetention implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -31,12 +32,28 @@ public final class HistoryRetention implements Controller {
     private final Proposals proposals;
     private final LongSupplier nanos;
     private final Executor reader;
+    private final LossSummation losses = new LossSummation();
     private boolean busy;
     private long pausedNanos;
     private String reached = "";
     private boolean more;
-    private boolean sumsAreNext;
+    private Turn turn = Turn.USAGE;
     private boolean sumsAreBehind;
+    private boolean awaitsLosses;
+
+    private enum Turn {
+        USAGE,
+        LOSSES,
+        DELETION;
+
+        Turn next() {
+            return switch (this) {
+                case USAGE -> LOSSES;
+                case LOSSES -> DELETION;
+                case DELETION -> USAGE;
+            };
+        }
+    }
 
     /** @param reader runs what reads the store, which may wait for a disk */
     public HistoryRetention(ControllerContext at, Executor reader) {
@@ -52,7 +69,8 @@ public final class HistoryRetention implements Controller {
         busy = false;
         reached = "";
         more = true;
-        sumsAreNext = true;
+        turn = Turn.USAGE;
+        awaitsLosses = false;
         sumsAreBehind = false;
         pausedNanos = nanos.getAsLong() - PAUSE_NANOS;
     }
@@ -69,12 +87,15 @@ public final class HistoryRetention implements Controller {
         long now = clock.millis();
         String after = reached;
         boolean hasSums = meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
-        boolean sums = sumsAreNext && hasSums;
-        sumsAreNext = !sums;
+        boolean urgent = awaitsLosses;
+        Turn present = hasSums ? turn : Turn.DELETION;
+        turn = present.next();
         if (meta.getHistoryUncountedBefore() > 0) {
             read(() -> count(view), this::propose);
-        } else if (sums) {
+        } else if (present == Turn.USAGE) {
             read(() -> UsageSummation.next(view, now), this::sum);
+        } else if (present == Turn.LOSSES) {
+            read(() -> losses.next(view, now, urgent), this::sumLosses);
         } else if (isLimited(meta)) {
             read(
                     () -> ExpiredDetails.next(view, now)
@@ -87,11 +108,17 @@ public final class HistoryRetention implements Controller {
         }
     }
 
-    /** Deletion has the next turn, without a pause. */
+    /** The losses and deletion have the next turns, without a pause. */
     private void sum(UsageSummation.Step step) {
         sumsAreBehind = step.more();
         more = true;
         step.command().ifPresentOrElse(command -> propose(Envelope.newBuilder().setPutUsageSums(command)), this::next);
+    }
+
+    private void sumLosses(LossSummation.Step step) {
+        sumsAreBehind |= step.more();
+        awaitsLosses &= step.more();
+        step.command().ifPresentOrElse(command -> propose(Envelope.newBuilder().setPutLossSums(command)), this::next);
     }
 
     private static boolean isLimited(ClusterMeta meta) {
@@ -125,6 +152,7 @@ public final class HistoryRetention implements Controller {
     private void delete(Found found) {
         reached = found.more() ? found.reached() : "";
         more = found.more();
+        awaitsLosses = found.awaitsLosses();
         if (found.command().getRowsCount() == 0 && found.command().getTrimmed().isEmpty()) {
             next();
         } else {

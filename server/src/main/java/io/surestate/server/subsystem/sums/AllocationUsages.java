@@ -150,6 +150,13 @@ public final class AllocationUsages {
         return byModel.isEmpty() ? Map.of("", 0L) : byModel;
     }
 
+    /** Returns the thousandths of devices that an allocation has. */
+    public static long devicesMilli(Allocation allocation) {
+        return allocation.getClaim().getDevicesList().stream()
+                .mapToLong(DeviceShare::getMilli)
+                .sum();
+    }
+
     /** Remembers a job that the caller has read already. */
     public void know(Job job) {
         keysByJob.put(job.getUid(), keyOfJob(job));

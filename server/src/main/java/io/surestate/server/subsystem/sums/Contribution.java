@@ -7,11 +7,11 @@ import java.time.Duration;
 
 /** Holds amounts that are spread evenly over a time, which includes its start but not its end. */
 public record Contribution(UsageAccount account, UsageKey key, long fromMillis, long toMillis, UsageAmounts amounts) {
-    static final long HALF_HOUR_MILLIS = Duration.ofMinutes(30).toMillis();
-    static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+    public static final long HALF_HOUR_MILLIS = Duration.ofMinutes(30).toMillis();
+    public static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
     /** Returns the start of the half hour that has this time. */
-    static long halfHourOf(long millis) {
+    public static long halfHourOf(long millis) {
         return millis - Math.floorMod(millis, HALF_HOUR_MILLIS);
     }
 

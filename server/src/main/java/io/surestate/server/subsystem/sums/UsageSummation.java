@@ -7,8 +7,6 @@ import io.surestate.log.v1.PutUsageSums;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.cluster.WallOffset;
-import io.surestate.statemachine.history.HistoryRecord;
-import io.surestate.statemachine.history.HistoryRecords;
 import io.surestate.statemachine.row.IndexRows;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,10 +80,12 @@ public final class UsageSummation {
 
     /** Capacity that stays as it is needs no log entry of its own, since a report can take it from the live state. */
     private boolean addCapacity(long endMillis, boolean hasCommand) {
-        if (!hasCommand && !hasCapacityChangedSince(marks.getCapacitySummedMillis())) {
+        if (!hasCommand && !RecordWindows.hasCapacityChangedSince(view, marks.getCapacitySummedMillis())) {
             return false;
         }
-        long start = marks.getCapacitySummedMillis() == 0 ? firstCapacityMillis() : marks.getCapacitySummedMillis();
+        long start = marks.getCapacitySummedMillis() == 0
+                ? RecordWindows.firstMillis(view, nowMillis)
+                : marks.getCapacitySummedMillis();
         if (start >= endMillis) {
             return false;
         }
@@ -94,27 +94,6 @@ public final class UsageSummation {
         command.setCapacitySummedMillis(end);
         more |= end < endMillis;
         return true;
-    }
-
-    private long firstCapacityMillis() {
-        HistoryRecords records = view.history().records();
-        long firstJob = records.endedAfter("", 1).stream()
-                .flatMap(position -> records.row(IndexRows.idAt(position)).stream())
-                .mapToLong(row -> row.getJob().getCreatedMillis())
-                .reduce(nowMillis, Math::min);
-        long first = records.capacityChangesAfter("", 1).records().stream()
-                .mapToLong(HistoryRecord::createdMillis)
-                .reduce(firstJob, Math::min);
-        return Contribution.halfHourOf(Math.max(first, nowMillis - AllocationUsages.HELD_MILLIS_MAX));
-    }
-
-    private boolean hasCapacityChangedSince(long millis) {
-        long[] lastMillis = {Long.MIN_VALUE};
-        view.history().visitCapacityChanges(last -> {
-            lastMillis[0] = last.getTimeMillis();
-            return false;
-        });
-        return lastMillis[0] >= millis;
     }
 
     private void add(Contribution part, long endMillis) {

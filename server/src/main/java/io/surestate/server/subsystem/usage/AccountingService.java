@@ -32,6 +32,8 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.server.subsystem.losses.LossReport;
+import io.surestate.server.subsystem.sums.RecordWindows;
 import io.surestate.server.subsystem.sums.SumsQuery;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -51,7 +53,6 @@ import java.util.stream.Stream;
 /** The Accounting gRPC service. Only the leader hears what running tasks use, so others answer only for the time before those began. */
 final class AccountingService extends AccountingGrpc.AccountingImplBase {
     private static final Duration LOSS_WINDOW_DEFAULT = Duration.ofDays(7);
-    private static final int LOSS_SHARES_DEFAULT = 10;
     private static final int SUMS_ATTEMPTS = 5;
 
     private final ApiContext api;
@@ -151,26 +152,31 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     public void listUsageSums(ListUsageSumsRequest request, StreamObserver<ListUsageSumsResponse> caller) {
         answer(AccountingGrpc.getListUsageSumsMethod(), request, caller, () -> {
             SumsQuery query = SumsQuery.admit(request);
-            return new Report<>(reports, request.getEndMillis(), view -> sums(query, view, SUMS_ATTEMPTS));
+            return new Report<>(reports, request.getEndMillis(), view -> sums(query, view));
         });
     }
 
-    private ListUsageSumsResponse sums(SumsQuery query, StateView view, int attempts) {
+    private ListUsageSumsResponse sums(SumsQuery query, StateView view) {
         long now = now(view);
+        ListUsageSumsResponse.Builder reply = query.answer(view, now, live.telemetry());
+        if (view.state().meta().getFeatureLevel() < FeatureLevels.USAGE_SUMS
+                && RecordWindows.mayBeIncomplete(view, query.request().getStartMillis(), now, now)) {
+            reply.setCompleteFromMillis(now);
+        }
+        return reply.build();
+    }
+
+    /** Reads again from a newer view if sums were replaced meanwhile. */
+    private <R> R read(Report<R> report, StateView view, int attempts) {
         try {
-            ListUsageSumsResponse.Builder reply = query.answer(view, now, live.telemetry());
-            if (view.state().meta().getFeatureLevel() < FeatureLevels.USAGE_SUMS
-                    && UsageReport.mayBeIncomplete(view, query.request().getStartMillis(), now, now)) {
-                reply.setCompleteFromMillis(now);
-            }
-            return reply.build();
+            return report.read().apply(view);
         } catch (StoredSums.OutdatedViewException replaced) {
             if (attempts == 1) {
                 throw Refused.of(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
                         "usage: the sums of this period are being made (expected: another request later)");
             }
-            return sums(query, api.reads().after(view.revision()), attempts - 1);
+            return read(report, api.reads().after(view.revision()), attempts - 1);
         }
     }
 
@@ -222,7 +228,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
                             "at most " + LossLimits.WINDOW_DAYS_MAX + " days before endMillis"));
                 }
                 return new LossReport(view, now, start, end, this::stalledMillis)
-                        .statement(tenant, request.getLimit() == 0 ? LOSS_SHARES_DEFAULT : request.getLimit());
+                        .statement(tenant, request.getLimit() == 0 ? LossReport.SHARES_DEFAULT : request.getLimit());
             });
         });
     }
@@ -252,7 +258,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
                     Report<R> report = confirmed.getKey();
                     StateView view = confirmed.getValue();
                     return api.leader().leading() || isBeforeLiveTasks(view.state(), report.endMillis())
-                            ? report.pool().submit("usage", () -> report.read().apply(view))
+                            ? report.pool().submit("usage", () -> read(report, view, SUMS_ATTEMPTS))
                             : api.leader().unary(method, request, RequestDeadline.longReadMillis());
                 });
     }

@@ -1,7 +1,6 @@
 package io.surestate.server.subsystem.usage;
 
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.LiveTaskUsage;
@@ -9,6 +8,7 @@ import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.server.subsystem.sums.AllocationUsages;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -44,15 +44,9 @@ record LiveJobUsages(TelemetryCache telemetry) {
                 .setGroup(task.getGroup())
                 .setIndex(task.getIndex())
                 .setNode(task.getNode())
-                .setDevicesMilli(devicesMilli(held));
+                .setDevicesMilli(AllocationUsages.devicesMilli(held));
         telemetry.usage(held.getNode(), held.getId()).ifPresent(usage::setUsage);
         return usage.build();
-    }
-
-    static long devicesMilli(Allocation allocation) {
-        return allocation.getClaim().getDevicesList().stream()
-                .mapToLong(DeviceShare::getMilli)
-                .sum();
     }
 
     private static LiveUsage sum(List<LiveTaskUsage> tasks) {

@@ -2,10 +2,7 @@ package io.surestate.server.subsystem.usage;
 
 import io.surestate.api.JobFilters;
 import io.surestate.api.JobGates;
-import io.surestate.api.v1.ClusterMeta;
-import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobUsage;
 import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.UsageAmounts;
@@ -13,16 +10,19 @@ import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.server.subsystem.sums.AllocationUsages;
 import io.surestate.server.subsystem.sums.Contribution;
+import io.surestate.server.subsystem.sums.RecordWindows;
 import io.surestate.server.subsystem.sums.Tally;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.history.Order;
+import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.search.JobSearch;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Adds up what jobs held and used in a window of time. Reads the store: not for the leader loop. Single use. */
-final class UsageReport {
+public final class UsageReport {
     private static final double MILLI = 1_000;
     private static final int ALLOCATIONS_PER_READ = 1_000;
 
@@ -40,7 +40,7 @@ final class UsageReport {
     private int allocationsRead;
 
     /** All times are timestamps; an end of 0 = now. */
-    UsageReport(StateView view, TelemetryCache telemetry, long nowMillis, long startMillis, long endMillis) {
+    public UsageReport(StateView view, TelemetryCache telemetry, long nowMillis, long startMillis, long endMillis) {
         this.view = view;
         this.usages = new AllocationUsages(view, nowMillis, telemetry);
         this.nowMillis = nowMillis;
@@ -49,10 +49,10 @@ final class UsageReport {
     }
 
     /** Looks at so many jobs of the window below a uid. Live and finished jobs are in one order, so one that ends between two pages counts once. */
-    ListUsageResponse page(String tenant, String before, int size) {
-        ListUsageResponse.Builder reply =
-                ListUsageResponse.newBuilder().setIncomplete(mayBeIncomplete(view, startMillis, endMillis, nowMillis));
-        JobSearch search = jobsOf(view, tenant, startMillis, endMillis, before);
+    public ListUsageResponse page(String tenant, String before, int size) {
+        ListUsageResponse.Builder reply = ListUsageResponse.newBuilder()
+                .setIncomplete(RecordWindows.mayBeIncomplete(view, startMillis, endMillis, nowMillis));
+        JobSearch search = RecordWindows.jobsOf(view, tenant, startMillis, endMillis, before);
         int jobs = 0;
         while (!search.hasEnded()
                 && jobs < size
@@ -64,20 +64,31 @@ final class UsageReport {
                 jobs++;
             }
         }
-        if (!search.hasEnded()) {
+        if (search.hasEnded()) {
+            finishedBefore(tenant).forEach(job -> usage(job).ifPresent(reply::addJobs));
+        } else {
             reply.getPageBuilder().setNextPageToken(search.reached());
         }
         return reply.build();
     }
 
-    /** Searches the live and finished jobs of a window, newest first. */
-    static JobSearch jobsOf(StateView view, String tenant, long startMillis, long endMillis, String before) {
-        JobFilter filter = JobFilter.newBuilder()
-                .setTenant(tenant)
-                .setStartMillis(startMillis)
-                .setEndMillis(endMillis)
-                .build();
-        return new JobSearch(view, filter, List.of(), JobSearch.Scope.ALL, Order.NEWEST_FIRST, before);
+    /** Returns the jobs that finished before the window but still held resources in it, as one does that is cancelled by force. */
+    private Stream<Job> finishedBefore(String tenant) {
+        NavigableSet<String> uids = new TreeSet<>();
+        view.state().nodes().stream()
+                .flatMap(node -> node.allocations().stream())
+                .forEach(live -> uids.add(live.getTask().getJobUid()));
+        view.history().visitAllocations(new IndexRows.Period(startMillis, startMillis), change -> {
+            if (change.getCreatedMillis() < startMillis && change.getChangedMillis() > startMillis) {
+                uids.add(change.getTask().getJobUid());
+            }
+            return true;
+        });
+        return uids.descendingSet().stream()
+                .filter(uid -> !uid.isEmpty() && view.state().job(uid).isEmpty())
+                .flatMap(uid -> view.history().job(uid).stream())
+                .filter(job -> job.getStatus().getFinishedMillis() < startMillis
+                        && (tenant.isEmpty() || tenant.equals(job.getTenant())));
     }
 
     private void add(ListUsageResponse.Builder reply, Job job) {
@@ -88,23 +99,6 @@ final class UsageReport {
                     .setName(job.getName())
                     .setRegion(RemoteJobs.region(job));
         }
-    }
-
-    /** Without marks, deleted history is outside the window only if it went for its age, and older history than the window is left. */
-    static boolean mayBeIncomplete(StateView view, long startMillis, long endMillis, long nowMillis) {
-        ClusterMeta meta = view.state().meta();
-        if (meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS) {
-            long purged = meta.getHistoryMarks().getPurgedMillis();
-            return purged != 0
-                    && startMillis <= purged
-                    && endMillis >= meta.getHistoryMarks().getPurgedFromMillis();
-        }
-        HistoryLimits limits = meta.getHistoryLimits();
-        return meta.getHistoryDeletions() > 0
-                && (limits.getBytes() > 0
-                        || startMillis < nowMillis - limits.getAgeMillis()
-                        || view.history().records().jobsAfter("", 1).records().stream()
-                                .noneMatch(oldest -> oldest.endedMillis() != 0 && oldest.endedMillis() < startMillis));
     }
 
     private Optional<JobUsage> usage(Job job) {

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.watch;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.v1.Task;
+import io.surestate.log.v1.LossDay;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.HeapSize;
 import java.util.List;
@@ -109,6 +110,12 @@ final class ChangeBytes implements Change.Visitor<Integer> {
                 + change.row().getEventsList().stream()
                         .mapToLong(HeapSize::ofEntity)
                         .sum());
+    }
+
+    @Override
+    public Integer lossesSummed(Change.LossesSummed change) {
+        LossDay day = change.day();
+        return day.getSerializedSize() + HALF_HOUR_BYTES * (day.getJobsCount() + day.getNodesCount() + 2);
     }
 
     @Override

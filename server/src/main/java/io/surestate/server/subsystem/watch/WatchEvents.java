@@ -215,6 +215,11 @@ final class WatchEvents {
         }
 
         @Override
+        public Iterator<WatchEvent> lossesSummed(Change.LossesSummed change) {
+            return nothing();
+        }
+
+        @Override
         public Iterator<WatchEvent> usageSummed(Change.UsageSummed change) {
             return nothing();
         }

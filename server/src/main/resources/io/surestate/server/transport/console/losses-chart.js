@@ -19,7 +19,7 @@ const CAUSES = {
 };
 const FAULTS = ['STALL', 'LOST_WORK', 'DOWN', 'LOST_NODE'];
 const NAMES_MAX = 3;
-/** The leader reads all history for each statement. */
+/** A statement may take the leader seconds. */
 const RELOAD_MS = 300_000;
 
 const links = (shares = [], toLink) => shares.flatMap((share, at) => [at ? ', ' : '', toLink(share)]);

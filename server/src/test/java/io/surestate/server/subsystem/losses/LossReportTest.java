@@ -1,4 +1,4 @@
-package io.surestate.server.subsystem.usage;
+package io.surestate.server.subsystem.losses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two nodes of eight GPUs. Amounts are device-seconds. */
 class LossReportTest {
-    private BatchCluster cluster = new UsageCluster().cluster;
+    private BatchCluster cluster = new BatchCluster().gpuNode("n0", 8, "H100").gpuNode("n1", 8, "H100");
     private final long start = cluster.inSeconds(0);
     private long stalledMillis;
 
@@ -339,7 +339,7 @@ class LossReportTest {
     }
 
     @Test
-    void changesOfCapacityAgeLikeOtherHistory() {
+    void changesOfCapacityAgeLikeOtherHistoryAndStayInTheSums() {
         run(Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode("n1")));
         run(Envelope.newBuilder()
                 .setSetHistoryLimits(SetHistoryLimits.newBuilder()
@@ -348,6 +348,10 @@ class LossReportTest {
         cluster.advanceSeconds(3_800);
 
         assertThat(cluster.server.state().meta().getHistoryBytes()).isZero();
-        assertThat(statement("").getIncomplete()).isTrue();
+        LossStatement all =
+                new LossReport(cluster.view(), cluster.inSeconds(0), 0, Long.MAX_VALUE, uid -> 0).statement("", 10);
+        assertThat(3_600 * all.getCauses(LossCause.LOSS_CAUSE_DOWN_VALUE - 1).getDeviceHours())
+                .isCloseTo(8 * 3_800, within(0.5));
+        assertThat(all.getIncomplete()).isFalse();
     }
 }

@@ -1,4 +1,4 @@
-package io.surestate.server.subsystem.usage;
+package io.surestate.server.subsystem.losses;
 
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CapacityChange;
