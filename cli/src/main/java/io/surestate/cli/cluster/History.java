@@ -68,6 +68,7 @@ public final class History extends ClusterCommand {
     @Option(
             names = "--details-first",
             arity = "1",
+            converter = TruthConverter.class,
             paramLabel = "true|false",
             description =
                     "Above the size, delete the scripts and variables of the oldest jobs before any record. More jobs stay, but fewer can be requeued.")

@@ -16,7 +16,8 @@ public record PurgedJobs(HistoryMarks marks, ZoneId zone) {
                 unknown.stream().filter(id -> Purges.mayInclude(marks, id)).toList();
         return ids.isEmpty()
                 ? Optional.empty()
-                : Optional.of("job " + NameLists.of(ids) + " was purged or never existed; " + extent());
+                : Optional.of((ids.size() == 1 ? "job " + ids.get(0) + " was" : "jobs " + NameLists.of(ids) + " were")
+                        + " purged or never existed; " + extent());
     }
 
     public Optional<String> inWindow(TimeWindow window) {

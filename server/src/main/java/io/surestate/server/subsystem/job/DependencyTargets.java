@@ -78,8 +78,8 @@ record DependencyTargets(JobResolver jobs) {
         IndexSet unlisted = IndexSet.parse(array.getSpec().getArray().getIndices())
                 .minus(JobArrays.queued(array))
                 .minus(IndexSet.parse(status.getUnsuccessful()));
-        // The array lists only its first unsuccessful elements, so the others are told from purged ones by the count of
-        // successes.
+        // The array lists only its first unsuccessful elements, so the count of successes distinguishes the
+        // others from purged ones.
         return wanted.stream()
                 .filter(index ->
                         unlisted.contains(index) && element(array, index).isEmpty())

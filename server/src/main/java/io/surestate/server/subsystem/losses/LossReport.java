@@ -55,7 +55,7 @@ public final class LossReport {
         } else if (!addAllRecords(budget, tally)) {
             long first = wholeFrom(from, to);
             long last = wholeUntil(first, to);
-            addRecords(startMillis, first, tally);
+            addRecords(beginsWithFirstNode() ? from : startMillis, first, tally);
             addSums(tenant, new Window(first, last), tally);
             addRecords(last, endMillis, tally);
         }
@@ -79,6 +79,11 @@ public final class LossReport {
         return !records.isCut();
     }
 
+    /** Returns whether the sums begin with the cluster's first node, as opposed to the first record that an upgrade found. */
+    private boolean beginsWithFirstNode() {
+        return marks.getSumsFromMillis() == 0 && marks.getPurgedFromMillis() >= marks.getLossesFromMillis();
+    }
+
     private boolean isPurged(long from, long to) {
         return RecordWindows.mayBeIncomplete(view, from, to, timelines.nowMillis());
     }
@@ -86,7 +91,7 @@ public final class LossReport {
     /** A part of a half hour comes from the records while those exist. */
     private long wholeFrom(long from, long to) {
         long whole = Math.min(to, from + Math.floorMod(-from, Contribution.HALF_HOUR_MILLIS));
-        return isPurged(from, whole) ? from : whole;
+        return from == marks.getLossesFromMillis() || isPurged(from, whole) ? from : whole;
     }
 
     private long wholeUntil(long from, long to) {
@@ -120,8 +125,9 @@ public final class LossReport {
         long total = 0;
         long within = 0;
         for (int i = 0; i < day.getHalfHoursCount(); i++) {
-            long from = day.getDay() * Contribution.DAY_MILLIS + i * Contribution.HALF_HOUR_MILLIS;
-            long to = Math.min(marks.getLossesSummedMillis(), from + Contribution.HALF_HOUR_MILLIS);
+            long start = day.getDay() * Contribution.DAY_MILLIS + i * Contribution.HALF_HOUR_MILLIS;
+            long from = Math.max(marks.getLossesFromMillis(), start);
+            long to = Math.min(marks.getLossesSummedMillis(), start + Contribution.HALF_HOUR_MILLIS);
             long overlap = Math.max(0, Math.min(to, window.end()) - Math.max(from, window.start()));
             long amount = day.getHalfHours(i);
             total += amount;

@@ -40,9 +40,9 @@ public final class RecordWindows {
                                 .noneMatch(oldest -> oldest.endedMillis() != 0 && oldest.endedMillis() < startMillis));
     }
 
-    /** Returns the start of the half hour with which new sums begin. */
+    /** Returns the time with which new sums begin. */
     public static long firstMillis(StateView view, long nowMillis) {
-        return Contribution.halfHourOf(Math.max(
+        return (Math.max(
                 view.history().records().firstMillis(nowMillis), nowMillis - AllocationUsages.HELD_MILLIS_MAX));
     }
 

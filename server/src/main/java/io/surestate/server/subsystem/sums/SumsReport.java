@@ -113,9 +113,12 @@ final class SumsReport {
 
     private void addStored(
             UsageDay day, long offsetMillis, long lengthMillis, UsageAmounts amounts, ReportPeriod period) {
-        long from = day.getDay() * Contribution.DAY_MILLIS + offsetMillis;
+        long start = day.getDay() * Contribution.DAY_MILLIS + offsetMillis;
+        long end = start + lengthMillis;
+        // What the first half hour has, it has from after the cluster's first record, with which the losses begin too.
+        long from = marks.getLossesFromMillis() < end ? Math.max(start, marks.getLossesFromMillis()) : start;
         // What the present half hour has, it has from before now.
-        long to = from < nowMillis ? Math.min(nowMillis, from + lengthMillis) : from + lengthMillis;
+        long to = from < nowMillis ? Math.min(nowMillis, end) : end;
         Contribution part = new Contribution(day.getAccount(), day.getKey(), from, to, amounts);
         if (amounts.getSerializedSize() > 0 && part.overlaps(period.startMillis(), period.endMillis())) {
             groups.add(part, period);

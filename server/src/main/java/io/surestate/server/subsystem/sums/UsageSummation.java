@@ -84,7 +84,7 @@ public final class UsageSummation {
             return false;
         }
         long start = marks.getCapacitySummedMillis() == 0
-                ? RecordWindows.firstMillis(view, nowMillis)
+                ? Contribution.halfHourOf(RecordWindows.firstMillis(view, nowMillis))
                 : marks.getCapacitySummedMillis();
         if (start >= endMillis) {
             return false;

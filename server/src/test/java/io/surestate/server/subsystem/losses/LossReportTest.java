@@ -348,10 +348,7 @@ class LossReportTest {
         cluster.advanceSeconds(3_800);
 
         assertThat(cluster.server.state().meta().getHistoryBytes()).isZero();
-        LossStatement all =
-                new LossReport(cluster.view(), cluster.inSeconds(0), 0, Long.MAX_VALUE, uid -> 0).statement("", 10);
-        assertThat(3_600 * all.getCauses(LossCause.LOSS_CAUSE_DOWN_VALUE - 1).getDeviceHours())
-                .isCloseTo(8 * 3_800, within(0.5));
-        assertThat(all.getIncomplete()).isFalse();
+        assertThat(seconds("")).containsOnly(entry("DOWN", 8L * 3_800), entry("NO_DEMAND", 8L * 3_800));
+        assertThat(statement("").getIncomplete()).isFalse();
     }
 }
