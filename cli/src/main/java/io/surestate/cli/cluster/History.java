@@ -20,6 +20,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Truth;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
@@ -68,11 +69,11 @@ public final class History extends ClusterCommand {
     @Option(
             names = "--details-first",
             arity = "1",
-            converter = TruthConverter.class,
+            converter = Truth.Converter.class,
             paramLabel = "true|false",
             description =
                     "Above the size, delete the scripts and variables of the oldest jobs before any record. More jobs stay, but fewer can be requeued.")
-    private @Nullable Boolean detailsFirst;
+    private @Nullable Truth detailsFirst;
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -120,14 +121,14 @@ public final class History extends ClusterCommand {
         HistoryLimits.Builder limits = present.getHistoryLimits().toBuilder();
         if (detailsFirst != null) {
             // An older server would store the field without knowing it.
-            if (detailsFirst && present.getFeatureLevel() < FeatureLevels.USAGE_SUMS) {
+            if (detailsFirst == Truth.TRUE && present.getFeatureLevel() < FeatureLevels.USAGE_SUMS) {
                 throw CliException.refused("ILLEGAL_STATE: "
                         + Names.message(
                                 "feature level",
                                 Integer.toString(present.getFeatureLevel()),
                                 FeatureLevels.USAGE_SUMS + " or higher; ssctl cluster level --raise"));
             }
-            limits.setDetailsFirst(detailsFirst);
+            limits.setDetailsFirst(detailsFirst == Truth.TRUE);
         }
         if (maxAge != null) {
             limits.setAgeMillis(maxAge.equals(NONE) ? 0 : millis(maxAge));

@@ -13,6 +13,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Truth;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
@@ -20,10 +21,8 @@ import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
@@ -47,7 +46,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--user-fair-share",
             arity = "1",
-            converter = TruthConverter.class,
+            converter = Truth.Converter.class,
             paramLabel = "true|false",
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
     private Optional<Truth> userFairShare = Optional.empty();
@@ -55,7 +54,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--strict-slurm",
             arity = "1",
-            converter = TruthConverter.class,
+            converter = Truth.Converter.class,
             paramLabel = "true|false",
             description =
                     "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
@@ -64,7 +63,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--limit-external-schedulers",
             arity = "1",
-            converter = TruthConverter.class,
+            converter = Truth.Converter.class,
             paramLabel = "true|false",
             description =
                     "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
@@ -120,22 +119,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                         settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
-    }
-
-    /** For a Boolean, picocli would read an empty value, as of an unset shell variable, as false. */
-    enum Truth {
-        TRUE,
-        FALSE
-    }
-
-    static final class TruthConverter implements ITypeConverter<Truth> {
-        @Override
-        public Truth convert(String text) {
-            if (!text.matches("(?i)true|false")) {
-                throw new TypeConversionException(Names.shown(text) + " (expected: true or false)");
-            }
-            return Boolean.parseBoolean(text) ? Truth.TRUE : Truth.FALSE;
-        }
     }
 
     private static long millis(String option, String text) {
