@@ -212,6 +212,9 @@ public final class FeatureLevels {
     /** The limits on live jobs, tasks, allocations, secrets and services have a reserve above them. */
     public static final int RESERVES = 11;
 
+    /** A job records steps of the wall clock during its runs, and an array when its queued elements were cancelled. */
+    public static final int ACCOUNTING_TIMES = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

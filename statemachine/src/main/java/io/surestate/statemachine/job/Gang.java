@@ -202,6 +202,9 @@ public final class Gang {
         if (job.getStatus().getRunStartedMillis() == 0) {
             // Tasks that join later do not begin another run.
             edit.status().setRunStartedMillis(Math.max(1, txn.timestampMillis()));
+            if (txn.hasLevel(FeatureLevels.ACCOUNTING_TIMES)) {
+                edit.status().setRunStartedClusterMillis(txn.timeMillis());
+            }
             NodeWaits.beginWithRun(txn, entry, edit.status());
             if (txn.hasLevel(FeatureLevels.PROGRAM_TIME) && job.getStatus().getExpiresMillis() != 0) {
                 edit.status().setExpiresMillis(txn.timeMillis() + job.getSpec().getTimeLimitMillis());

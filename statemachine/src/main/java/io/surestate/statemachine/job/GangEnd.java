@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.ClockSteps;
 import io.surestate.api.EffectiveTime;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.ClusterMeta;
@@ -32,7 +33,7 @@ public final class GangEnd {
         }
         JobEdit edit = new JobEdit(txn, entry.job());
         edit.transition(end).setPlannedStop(false).setNotBeforeMillis(0).setFinishedMillis(txn.timestampMillis());
-        endRun(txn, edit, phase == JobPhase.JOB_PHASE_SUCCEEDED);
+        endRun(txn, edit, entry.tasks(), phase == JobPhase.JOB_PHASE_SUCCEEDED);
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
             edit.terminate(EndCode.END_CODE_COMPLETED);
@@ -70,7 +71,7 @@ public final class GangEnd {
                 .setAttempt(attempt)
                 .setPlannedStop(false)
                 .setNotBeforeMillis(notBeforeMillis);
-        endRun(txn, edit, false);
+        endRun(txn, edit, entry.tasks(), false);
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_RESTARTING,
                 job.getStatus().hasCheckpoint()
@@ -90,7 +91,7 @@ public final class GangEnd {
     }
 
     /** Adds the finished run, if any, to the job's effective time. */
-    private static void endRun(StateTransaction txn, JobEdit edit, boolean succeeded) {
+    private static void endRun(StateTransaction txn, JobEdit edit, List<Task> tasks, boolean succeeded) {
         long nowMillis = txn.timestampMillis();
         long since = edit.status().getRunStartedMillis();
         long kept = succeeded ? nowMillis : edit.status().getCheckpoint().getCommittedMillis();
@@ -99,6 +100,12 @@ public final class GangEnd {
         } else if (since > 0 && kept > since) {
             edit.status().setProductiveMillis(edit.status().getProductiveMillis() + kept - since);
         }
+        long sinceInCluster = edit.status().getRunStartedClusterMillis();
+        long step = sinceInCluster == 0
+                ? 0
+                : ClockSteps.within(
+                        nowMillis - since, txn.timeMillis() - sinceInCluster, () -> ClockSteps.measuredMillis(tasks));
+        edit.status().setClockStepMillis(step).clearRunStartedClusterMillis();
         edit.status().setRunStartedMillis(0).clearExpiresMillis().clearCompleting();
     }
 

@@ -30,6 +30,7 @@ public final class JobArrays {
     public static final String QUEUED = "queued in its array";
 
     private static final int UNSUCCESSFUL_LISTED_MAX = 100;
+    private static final int CANCELLATIONS_LISTED_MAX = 16;
 
     private JobArrays() {}
 
@@ -136,7 +137,20 @@ public final class JobArrays {
         ArrayStatus.Builder counts = edit.status().getArrayBuilder();
         counts.setQueued(queued(array).minus(indices).toString()).setCancelled(counts.getCancelled() + indices.size());
         listUnsuccessful(counts, indices.stream());
+        if (txn.hasLevel(FeatureLevels.ACCOUNTING_TIMES) && indices.size() > 0) {
+            listCancellation(txn, counts, indices);
+        }
         commit(txn, edit);
+    }
+
+    private static void listCancellation(StateTransaction txn, ArrayStatus.Builder counts, IndexSet indices) {
+        if (counts.getCancellationsCount() == CANCELLATIONS_LISTED_MAX) {
+            counts.removeCancellations(0);
+        }
+        counts.addCancellationsBuilder()
+                .setIndices(indices.toString())
+                .setTimeMillis(txn.timestampMillis())
+                .setPrincipal(txn.actingPrincipal());
     }
 
     /** Updates the arrays whose elements started, finished or were held in this transaction. */

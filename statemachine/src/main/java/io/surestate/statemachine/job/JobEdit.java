@@ -101,6 +101,7 @@ public final class JobEdit {
             failRun(event.getStalledMillis());
         } else if (followsAttempt(kind)) {
             endedRun.ifPresent(event::setRun);
+            event.setClockStepMillis(status().getClockStepMillis());
         }
         int ordinal = status().getEvents();
         if (ordinal >= most(kind)) {

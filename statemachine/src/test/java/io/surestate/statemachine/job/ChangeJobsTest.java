@@ -124,7 +124,9 @@ class ChangeJobsTest {
         return jobs.stream()
                 .map(job -> job.getName() + " " + job.getStatus().getPhase() + " "
                         + job.getSpec().getHeld() + " " + job.getSpec().getPriority() + " "
-                        + job.getStatus().getArray().toBuilder().clearThrottled())
+                        + job.getStatus().getArray().toBuilder()
+                                .clearThrottled()
+                                .clearCancellations())
                 .sorted()
                 .toList();
     }
