@@ -2,15 +2,19 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * A copy of what an estimate needs of a queue, for use on another thread.
@@ -63,5 +67,19 @@ public record QueueSnapshot(
     /** Returns a job's expected run time in milliseconds, if it is known. */
     public OptionalLong predict(Job job) {
         return ClusterQueue.predict(history, job);
+    }
+
+    /** Returns the tenants that have recent usage, but were not created and have no jobs. */
+    public List<TenantStatus> idleTenants() {
+        Set<String> listed = tenants.stream()
+                .map(status -> status.getTenant().getName())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return past.tenants().stream()
+                .filter(name -> !QuotaAccounts.isOfUser(name) && !listed.contains(name))
+                .map(name -> TenantStatus.newBuilder()
+                        .setTenant(Tenant.newBuilder().setName(name))
+                        .setDecayedCpuSeconds(past.cpuSeconds(past.average(name, now())))
+                        .build())
+                .toList();
     }
 }

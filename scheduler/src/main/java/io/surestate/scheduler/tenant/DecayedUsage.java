@@ -1,5 +1,6 @@
 package io.surestate.scheduler.tenant;
 
+import io.surestate.api.Quotas;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import java.util.Collections;
@@ -77,6 +78,11 @@ public final class DecayedUsage {
                             average.merge(resource, (1 - kept) * amount.doubleValue(), Double::sum));
         }
         return average;
+    }
+
+    /** Converts an average to decayed CPU seconds. A core that has always been held has the half-life over ln 2. */
+    public long cpuSeconds(Map<String, Double> average) {
+        return Math.round(average.getOrDefault(Quotas.CPU, 0.0) / 1e3 * (halfLife / 1e3) / StrictMath.log(2));
     }
 
     private double decay(long elapsed) {

@@ -105,10 +105,19 @@ public final class FairShare implements Comparator<String> {
 
     /** Returns the dominant share of a tenant with its descendants. */
     public double share(String tenant) {
+        return share(usage.total(tenant), pastTotal(tenant));
+    }
+
+    /** Returns the decayed CPU seconds of a user within a tenant, or of a tenant with its descendants. */
+    public long decayedCpuSeconds(String share) {
+        return past.cpuSeconds(QuotaAccounts.isOfUser(share) ? average(share) : pastTotal(share));
+    }
+
+    private Map<String, Double> pastTotal(String tenant) {
         if (pastTotals.isEmpty()) {
             recent().stream().filter(share -> !QuotaAccounts.isOfUser(share)).forEach(this::addPast);
         }
-        return share(usage.total(tenant), pastTotals.getOrDefault(tenant, Collections.emptyMap()));
+        return pastTotals.getOrDefault(tenant, Collections.emptyMap());
     }
 
     private void addPast(String tenant) {

@@ -62,6 +62,7 @@ public final class TenantReport {
                                 isActive.test(user.getKey())
                                         ? (int) Math.rint(fairShare * MILLION / (double) active)
                                         : 0)
+                        .setDecayedCpuSeconds(shares.decayedCpuSeconds(user.getKey()))
                         .setPendingJobs(user.getValue())
                         .build())
                 .toList();
@@ -108,6 +109,7 @@ public final class TenantReport {
                 .setTenant(member.tenant())
                 .setSharePpm((int) Math.rint(shares.share(member.name()) * MILLION))
                 .setFairSharePpm((int) Math.rint(fairShare * MILLION))
+                .setDecayedCpuSeconds(shares.decayedCpuSeconds(member.name()))
                 .addAllUsers(users(member.name(), fairShare))
                 .setPendingJobs(pendingJobs.getOrDefault(member.name(), 0));
         resources.forEach(resource ->

@@ -224,6 +224,10 @@ public final class QueueQueries {
                                 : status.toBuilder().setEffectiveLimits(limits).build());
             }
         }
+        snapshot.idleTenants().stream()
+                .filter(status ->
+                        tenant.isEmpty() || status.getTenant().getName().equals(tenant))
+                .forEach(response::addIdleTenants);
         if (!snapshot.selected().isEmpty()) {
             StartEstimates estimates = new StartEstimates(snapshot);
             estimates.run(snapshot.selected().stream()
