@@ -128,6 +128,16 @@ public enum SlurmMode {
         return this == STRICT;
     }
 
+    /** The table of {@code sacct} has Slurm's forms, such as {@code CANCELLED by UID} and {@code None assigned}. */
+    public boolean printsAccountingFieldsAsSlurm() {
+        return this == STRICT;
+    }
+
+    /** {@code sacct -T} gives a start and an end also to a job that has none. */
+    public boolean truncatesEveryJob() {
+        return this == STRICT;
+    }
+
     /** {@code state.current} in {@code sacct --json} is a list. */
     public boolean printsStateAsList() {
         return this == STRICT;

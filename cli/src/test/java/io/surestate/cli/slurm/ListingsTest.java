@@ -146,6 +146,30 @@ class ListingsTest {
     }
 
     @Test
+    void onlyStrictModeHasSlurmsFormsOfAJobThatNeverStarted() {
+        job.clearTasks()
+                .getJobBuilder()
+                .setPrincipal("bob")
+                .getStatusBuilder()
+                .setPhase(JobPhase.JOB_PHASE_CANCELLED)
+                .setCancelledBy("bob")
+                .clearStartedMillis()
+                .setFinishedMillis(Samples.BIRTH + 9_000);
+        String line = "sacct -nPX -j 31 -o State,Start,NodeList,AllocCPUS,AllocTRES,ReqTRES,TotalCPU";
+        assertThat(printed(line))
+                .isEqualTo("CANCELLED|Unknown||1|cpu=1,mem=256M,node=1|cpu=1,mem=256M,node=1|00:00:00");
+        assertThat(printed("sacct -PX -j 31 -o ALL")).doesNotContain("AssocID");
+
+        beStrict();
+        assertThat(printed(line))
+                .isEqualTo("CANCELLED by 1001|None|None assigned|0||billing=1,cpu=1,mem=256M,node=1|00:00:00");
+        assertThat(printed("sacct -PX -j 31 -o ALL")).contains("AssocID");
+        assertThat(printed("sacct -j 31 --json")).doesNotContain("CANCELLED by");
+        job.getJobBuilder().getStatusBuilder().setCancelledBy("boss");
+        assertThat(printed("sacct -nPX -j 31 -o State")).isEqualTo("CANCELLED");
+    }
+
+    @Test
     void strictModeHasSlurmsLongFormats() {
         assertThat(printed("sinfo -l")).startsWith("PARTITION AVAIL TIMELIMIT NODES STATE");
         assertThat(printed("sacct -lP -j 31")).startsWith("JobID|JobName|");

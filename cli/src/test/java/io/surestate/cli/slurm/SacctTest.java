@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -261,5 +262,66 @@ class SacctTest {
         assertThat(sacct("-j 31 -o AllocTRES,ReqTRES,AllocCPUS"))
                 .isEqualTo("cpu=4,mem=2G,node=1,gres/gpu=1|cpu=1,mem=256M,node=1|4");
         assertThat(sacct("-j 31 --noconvert -o AllocTRES")).contains("mem=2048M");
+    }
+
+    /** The job runs for a minute, in which the wall clock is stepped. */
+    @ParameterizedTest
+    @CsvSource({"3600", "-30", "-3600"})
+    void aStepOfTheWallClockChangesNoHours(long step) {
+        job.getJobBuilder().getStatusBuilder().setFinishedMillis(at(65 + step)).setClockStepMillis(1_000 * step);
+        job.getTasksBuilder(0).getUsageBuilder().setCpuMillis(30_000);
+
+        assertThat(sacct("-j 31 -o Elapsed,ElapsedRaw,CPUTime,CPUTimeRAW")).isEqualTo("00:01:00|60|00:01:00|60");
+        assertThat(seff()).contains("CPU Efficiency: 50.00%", "Job Wall-clock time: 00:01:00");
+    }
+
+    private String seff() {
+        return CommandRun.of(Map.of("SSCTL_SERVER", cluster.address()), "", "slurm", "seff", "31")
+                .out();
+    }
+
+    @Test
+    void theTruncatedPartsOfARunWithAStepAddUp() {
+        job.getJobBuilder().getStatusBuilder().setFinishedMillis(at(3_665)).setClockStepMillis(3_600_000);
+
+        assertThat(sacct("-j 31 -o ElapsedRaw -T -S @0 -E @100")).isEqualTo("0");
+        assertThat(sacct("-j 31 -o ElapsedRaw -T -S @100 -E @3625")).isEqualTo("20");
+        assertThat(sacct("-j 31 -o ElapsedRaw -T -S @3625 -E @4000")).isEqualTo("40");
+    }
+
+    @Test
+    void anEarlierRunHasItsOwnStep() {
+        firstRunEnds(JobEventKind.JOB_EVENT_KIND_NODE_LOST, "");
+        events.getEventsBuilder(2).setClockStepMillis(10_000);
+
+        assertThat(sacct("-j 31 -D -o ElapsedRaw")).isEqualTo("5 15");
+    }
+
+    /** The caller's clock stands in 1970. */
+    @Test
+    void aRunningJobCountsClusterTimeIfTheWallClockDisagrees() {
+        job.getJobBuilder()
+                .getStatusBuilder()
+                .setPhase(JobPhase.JOB_PHASE_RUNNING)
+                .clearFinishedMillis()
+                .setRunStartedMillis(at(5))
+                .setRunStartedClusterMillis(7_000);
+        job.getTasksBuilder(1).getUsageBuilder().setCpuMillis(1);
+        cluster.clusterMillis = 97_000;
+
+        assertThat(sacct("-j 31 -o ElapsedRaw")).isEqualTo("90");
+        assertThat(seff()).contains("Job Wall-clock time: 00:01:30");
+    }
+
+    @Test
+    void elementsThatWereCancelledWhileQueuedEndThen() {
+        job.getJobBuilder().getSpecBuilder().getArrayBuilder().setIndices("2-4");
+        ArrayStatus.Builder array =
+                job.getJobBuilder().getStatusBuilder().getArrayBuilder().setCancelled(3);
+        array.addCancellationsBuilder().setIndices("2").setTimeMillis(at(10));
+        array.addCancellationsBuilder().setIndices("3-4").setTimeMillis(at(20));
+
+        assertThat(sacct("-j 31 --array -s CA -S @9 -E @11 -o JobID")).isEqualTo("31_2");
+        assertThat(sacct("-j 31 -s CA -S @19 -E @21 -o JobID")).isEqualTo("31_[2-4]");
     }
 }

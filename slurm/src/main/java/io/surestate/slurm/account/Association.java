@@ -4,6 +4,7 @@ import io.surestate.api.ClassAccess;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.GetQueueRequest;
+import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.SchedulingGrpc;
@@ -59,16 +60,19 @@ public record Association(
                 .orElse(DEFAULT_TENANT);
         GetQueueRequest request =
                 GetQueueRequest.newBuilder().setTenant(session.tenant()).build();
-        List<TenantStatus> tenants = new ArrayList<>(
-                session.call(SchedulingGrpc.getGetQueueMethod(), request).getTenantsList());
+        GetQueueResponse queue = session.call(SchedulingGrpc.getGetQueueMethod(), request);
+        List<TenantStatus> tenants = new ArrayList<>(queue.getTenantsList());
         List<String> own =
                 session.tenant().isEmpty() && caller.getTenantsCount() > 0 ? caller.getTenantsList() : List.of(home);
         for (String name : own) {
             if (tenants.stream()
                     .noneMatch(status -> status.getTenant().getName().equals(name))) {
-                tenants.add(TenantStatus.newBuilder()
-                        .setTenant(Tenant.newBuilder().setName(name))
-                        .build());
+                tenants.add(queue.getIdleTenantsList().stream()
+                        .filter(status -> status.getTenant().getName().equals(name))
+                        .findFirst()
+                        .orElseGet(() -> TenantStatus.newBuilder()
+                                .setTenant(Tenant.newBuilder().setName(name))
+                                .build()));
             }
         }
         boolean selected = users.isEmpty() || users.contains(user) || users.contains(local);
@@ -145,6 +149,7 @@ public record Association(
         columns.add("NormShares", "", 11, row -> fraction(row.share().getFairSharePpm() / MILLION));
         columns.add(
                 "EffectvUsage NormUsage", "", 13, row -> fraction(row.share().getSharePpm() / MILLION));
+        columns.add("RawUsage", "", Association::rawUsage);
         columns.add("FairShare", "", row -> fraction(row.fairShareFactor()));
         columns.add(
                 "GrpTRES",
@@ -158,7 +163,7 @@ public record Association(
                 "",
                 row -> row.access().defaultQos(row.qos).map(QosColumns::name).orElse(""));
         columns.add(
-                "Partition Descr Description RawUsage MaxJobs MaxSubmit MaxSubmitJobs MaxTRES GrpJobs GrpTRESMins Flags",
+                "Partition Descr Description MaxJobs MaxSubmit MaxSubmitJobs MaxTRES GrpJobs GrpTRESMins Flags",
                 "",
                 row -> "");
         return columns;
@@ -170,6 +175,14 @@ public record Association(
             return share.getSharePpm() == 0 ? 1 : 0;
         }
         return Math.pow(2, -(double) share.getSharePpm() / share.getFairSharePpm());
+    }
+
+    /** The scheduler keeps the usage of users only with fair share among them, and that of an older release reports none. */
+    private String rawUsage() {
+        if (!status.hasDecayedCpuSeconds() || (isUser() && status.getUsersCount() == 0)) {
+            return "";
+        }
+        return Long.toString(isUser() ? share.getDecayedCpuSeconds() : status.getDecayedCpuSeconds());
     }
 
     private String maxWall() {

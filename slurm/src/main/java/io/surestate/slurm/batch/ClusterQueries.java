@@ -11,6 +11,7 @@ import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
@@ -19,6 +20,7 @@ import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.client.ClusterTime;
 import io.surestate.client.SurestateException;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private final Session session;
     private final Caller caller;
     private final JobLookup jobs;
+    private final LongSupplier wallMillis;
 
     private final String localUser;
     /** In a node's hook, this holds the accounts of that node. */
@@ -63,10 +67,12 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private @Nullable Map<String, JobClass> classes;
     private @Nullable ClusterMeta meta;
+    private long clockOffsetMillis;
 
     public ClusterQueries(Session session, CliContext context) {
         this.session = session;
         this.caller = context.caller();
+        this.wallMillis = context.time()::millis;
         this.jobs = new JobLookup(session);
         jobs.includeVariables(JobFilters.LISTED_VARIABLES);
         this.localUser = caller.account().userName(context.environment());
@@ -201,9 +207,17 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private ClusterMeta meta() {
         if (meta == null) {
-            meta = session.status().getMeta();
+            GetStatusResponse status = session.status();
+            meta = status.getMeta();
+            clockOffsetMillis = wallMillis.getAsLong() - ClusterTime.of(status);
         }
         return meta;
+    }
+
+    /** Converts a recent time on this machine's clock to cluster time. */
+    public long clusterMillisAt(long localMillis) {
+        meta();
+        return localMillis - clockOffsetMillis;
     }
 
     public ClusterLevel level() {

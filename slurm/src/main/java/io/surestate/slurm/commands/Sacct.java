@@ -1,5 +1,6 @@
 package io.surestate.slurm.commands;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.surestate.api.v1.Job;
@@ -7,12 +8,15 @@ import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.format.AccountingTable;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmJson;
+import io.surestate.slurm.job.AccountingColumns;
 import io.surestate.slurm.job.AccountingFields;
 import io.surestate.slurm.job.AccountingFilters;
+import io.surestate.slurm.job.GroupNames;
 import io.surestate.slurm.job.HistoryParts;
 import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobJson;
@@ -66,29 +70,43 @@ final class Sacct extends SlurmCommand {
             return ExitCode.DONE;
         }
         Predicate<JobRecord> wanted = AccountingFilters.of(options);
-        Columns<JobRecord> columns = JobColumns.ofAccounting(
-                options, context.caller().zone(), context.time().millis());
-        Columns<StepAccounting.Line> withSteps = StepAccounting.columns(
-                columns, context.caller().zone(), context.time().millis());
-        AccountingTable<StepAccounting.Line> table =
-                new AccountingTable<>(withSteps, AccountingFields.expand(format(options), columns), options);
+        long now = context.time().millis();
+        Columns<JobRecord> columns =
+                JobColumns.ofAccounting(options, context.caller().zone(), now);
+        // A bad format is refused before any request.
+        table(options, columns, SlurmMode.DEFAULT, now);
         List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
         context.caller().awaitTurn();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            if (options.has("long") && !options.has("format") && cluster.mode().hasLongFormatsOfSlurm()) {
-                table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
-            }
             Iterator<List<JobRecord>> parts = Iterators.transform(
-                    select(options, session, cluster),
+                    select(options, session, cluster, now),
                     rows -> columns.sort(rows.filter(wanted).toList(), List.of("JobID")));
             if (options.has("json")) {
                 printJson(parts, columns, cluster);
             } else {
-                printTable(parts, table, ids, options, new StepLookup(context, session, cluster), cluster);
+                printTable(
+                        parts,
+                        table(options, columns, cluster.mode(), now),
+                        ids,
+                        options,
+                        new StepLookup(context, session, cluster),
+                        cluster);
             }
         }
         return ExitCode.DONE;
+    }
+
+    private AccountingTable<StepAccounting.Line> table(
+            SlurmOptions options, Columns<JobRecord> columns, SlurmMode mode, long nowMillis) {
+        Columns<JobRecord> shown = mode.printsAccountingFieldsAsSlurm()
+                ? AccountingColumns.asInSlurm(columns, Suppliers.memoize(() -> GroupNames.read(context.caller())))
+                : columns;
+        boolean slurmsLong = options.has("long") && !options.has("format") && mode.hasLongFormatsOfSlurm();
+        return new AccountingTable<>(
+                StepAccounting.columns(shown, context.caller().zone(), nowMillis),
+                slurmsLong ? AccountingFields.LONG : AccountingFields.expand(format(options), columns, mode),
+                options);
     }
 
     private void printJson(Iterator<List<JobRecord>> parts, Columns<JobRecord> columns, ClusterQueries cluster) {
@@ -136,7 +154,8 @@ final class Sacct extends SlurmCommand {
     }
 
     /** Returns the lines in at least one part. A part replaces the one before in memory. */
-    private Iterator<Stream<JobRecord>> select(SlurmOptions options, Session session, ClusterQueries cluster) {
+    private Iterator<Stream<JobRecord>> select(
+            SlurmOptions options, Session session, ClusterQueries cluster, long nowMillis) {
         TimeWindow window = TimeWindow.of(
                 options, context.time().instant().atZone(context.caller().zone()));
         if (options.has("verbose")) {
@@ -172,13 +191,14 @@ final class Sacct extends SlurmCommand {
                     .ifPresent(warning -> context.err().println("sacct: warning: " + warning));
         }
         boolean byIdAlone = options.has("jobs") && !options.has("state");
+        Predicate<JobRecord> counted = row -> byIdAlone
+                || window.hasSeenStart(row.run())
+                || !cluster.mode().listsJobsOnceEligible()
+                || window.containsEligible(row);
         return Iterators.transform(
                 parts,
-                jobs -> selection.runs(jobs, window).stream()
-                        .filter(row -> byIdAlone
-                                || window.hasSeenStart(row.run())
-                                || !cluster.mode().listsJobsOnceEligible()
-                                || window.containsEligible(row))
+                jobs -> selection.runs(jobs, window, counted).stream()
+                        .map(row -> row.withClockStepsSoFar(session, nowMillis))
                         .map(row -> options.has("truncate") ? row.truncated(window) : row));
     }
 }

@@ -43,15 +43,16 @@ final class Seff extends SlurmCommand {
         try (Session session = connection.open()) {
             List<MeasuredJob> jobs =
                     MeasuredJob.find(session, new ClusterQueries(session, context), options.operands());
-            context.out().print(jobs.stream().map(this::report).collect(Collectors.joining("\n")));
+            context.out().print(jobs.stream().map(job -> report(job, session)).collect(Collectors.joining("\n")));
         }
         return ExitCode.DONE;
     }
 
-    private String report(MeasuredJob job) {
+    private String report(MeasuredJob job, Session session) {
         JobRecord record = job.record();
         Tres held = record.allocated();
-        long elapsed = record.elapsedMillis(context.time().millis());
+        long now = context.time().millis();
+        long elapsed = record.withClockStepsSoFar(session, now).elapsedMillis(now);
         List<String> lines = new ArrayList<>(List.of(
                 "Job ID: " + record.id(),
                 "Cluster: " + SlurmConfig.CLUSTER_NAME,

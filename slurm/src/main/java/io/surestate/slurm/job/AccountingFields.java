@@ -1,6 +1,7 @@
 package io.surestate.slurm.job;
 
 import io.surestate.command.input.Values;
+import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.Columns;
 import java.util.List;
 import java.util.Locale;
@@ -14,10 +15,17 @@ public final class AccountingFields {
             "AdminComment AveCPU AveCPUFreq AveDiskRead AveDiskWrite AvePages AveRSS AveVMSize Container "
                     + "Layout MaxDiskRead MaxDiskReadNode MaxDiskReadTask MaxDiskWrite MaxDiskWriteNode MaxDiskWriteTask "
                     + "MaxPages MaxPagesNode MaxPagesTask MaxRSSTask MaxVMSize MaxVMSizeNode MaxVMSizeTask MinCPU MinCPUNode "
-                    + "MinCPUTask ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin SystemComment SystemCPU "
+                    + "MinCPUTask SystemComment "
                     + "TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMinNode "
                     + "TRESUsageInMinTask TRESUsageOutAve TRESUsageOutMax TRESUsageOutMaxNode "
-                    + "TRESUsageOutMaxTask TRESUsageOutTot UserCPU";
+                    + "TRESUsageOutMaxTask TRESUsageOutTot";
+
+    /** These are empty too. Only strict mode has them in {@code ALL}, where they would move the columns that scripts read. */
+    static final String EMPTY_IN_SLURMS_ALL =
+            "AssocID BlockID DBIndex Extra FailedNode Flags McsLabel QOSRAW QOSREQ ReservationId SLUID "
+                    + "SubmitLine TRESUsageOutMin TRESUsageOutMinNode TRESUsageOutMinTask";
+
+    private static final String FILLED_IN_SLURMS_ALL = "Licenses StdIn WCKeyID";
 
     /** These are the fields of Slurm's {@code --long}. */
     public static final String LONG =
@@ -35,14 +43,19 @@ public final class AccountingFields {
             + "Planned PlannedCPU PlannedCPURAW Priority QOS Reason ReqCPUS ReqMem ReqNodes ReqTRES Reservation "
             + "Reserved Restarts ResvCPU ResvCPURAW Start State StdErr StdOut Submit SurestateName Suspended Timelimit "
             + "TimelimitRaw TotalCPU "
-            + "TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot UID User WCKey WorkDir";
+            + "TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot UID User WCKey WorkDir "
+            + "ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin SystemCPU UserCPU";
 
     private static final int PER_LINE = 4;
 
     private AccountingFields() {}
 
     public static List<String> all() {
-        return Stream.of((FILLED + " " + EMPTY).split(" ", -1))
+        return sorted(FILLED, EMPTY, FILLED_IN_SLURMS_ALL, EMPTY_IN_SLURMS_ALL);
+    }
+
+    private static List<String> sorted(String... lists) {
+        return Stream.of(String.join(" ", lists).split(" ", -1))
                 .sorted(String.CASE_INSENSITIVE_ORDER)
                 .toList();
     }
@@ -59,24 +72,24 @@ public final class AccountingFields {
     }
 
     /** Replaces {@code ALL}, and completes a name that is shortened to the first one that begins so. */
-    public static String expand(String format, Columns<?> columns) {
+    public static String expand(String format, Columns<?> columns, SlurmMode mode) {
         return Values.list(format).stream()
                 .flatMap(item -> {
                     String name = item.replaceFirst("%.*", "");
                     String width = item.substring(name.length());
-                    return names(name, columns).map(whole -> whole + width);
+                    return names(name, columns, mode).map(whole -> whole + width);
                 })
                 .collect(Collectors.joining(","));
     }
 
-    private static Stream<String> names(String given, Columns<?> columns) {
+    private static Stream<String> names(String given, Columns<?> columns, SlurmMode mode) {
         if (given.equalsIgnoreCase("all")) {
-            return all().stream();
+            return (mode.printsAccountingFieldsAsSlurm() ? all() : sorted(FILLED, EMPTY)).stream();
         }
         if (given.isEmpty() || columns.has(given)) {
             return Stream.of(given);
         }
-        return Stream.of(all().stream()
+        return Stream.of(Stream.concat(sorted(FILLED, EMPTY).stream(), all().stream())
                 .filter(name -> name.regionMatches(true, 0, given, 0, given.length()))
                 .findFirst()
                 .orElse(given));

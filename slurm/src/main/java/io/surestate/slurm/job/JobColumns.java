@@ -74,7 +74,8 @@ public final class JobColumns {
                 "T State JobState",
                 "STATE",
                 row -> row.state() == SlurmState.COMPLETING ? SlurmState.RUNNING : row.state());
-        columns.add(AccountingFields.EMPTY, "", row -> "");
+        columns.add(AccountingFields.EMPTY + " " + AccountingFields.EMPTY_IN_SLURMS_ALL, "", row -> "");
+        AccountingColumns.addTo(columns);
         TresUsage.FIELDS.forEach(name -> columns.add(name, "", 14, row -> TresUsage.field(name, row.usageByTask())));
         columns.add("MaxRSSNode", "", row -> row.nodeOfMemoryPeak().orElse(""));
         columns.add(
@@ -101,7 +102,7 @@ public final class JobColumns {
                         .map(TaskUsage::getCpuMillis)
                         .reduce(Long::sum)
                         .map(SlurmText::duration)
-                        .orElse(""));
+                        .orElseGet(() -> AccountingColumns.cpuTimeIfUnplaced(row)));
         return columns;
     }
 
@@ -260,16 +261,19 @@ public final class JobColumns {
                         unknown));
     }
 
-    /** As in Slurm, that of a run which has ended is the difference of the times that are printed. */
+    /** As in Slurm, that of a run which has ended is the difference of the times that are printed, unless the clock was stepped. */
     private long elapsed(JobRecord row) {
         JobRun run = row.run();
-        return run.startMillis() == 0 || run.endMillis() == 0
+        return run.startMillis() == 0 || run.endMillis() == 0 || run.clockStepMillis() != 0
                 ? row.elapsedMillis(now.getAsLong())
                 : Math.max(0, run.endMillis() / 1_000 - run.startMillis() / 1_000) * 1_000;
     }
 
     /** Returns the energy of devices and CPUs, or empty if neither was measured. */
     private static Optional<Long> joules(JobRecord row) {
+        if (row.isUnplaced()) {
+            return Optional.of(0L);
+        }
         return row.usage().stream()
                 .map(usage -> usage.getEnergyJoules() + usage.getCpuEnergyJoules())
                 .reduce(Long::sum)

@@ -1,17 +1,21 @@
 package io.surestate.slurm.job;
 
+import io.surestate.api.ClockSteps;
 import io.surestate.api.ElementName;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.EndCode;
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.api.v1.Termination;
+import io.surestate.command.connect.Session;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.SbatchJob;
@@ -181,7 +185,28 @@ public final class JobRecord {
     /** Returns this line with its start and end moved into a window. */
     public JobRecord truncated(TimeWindow window) {
         JobRecord line = new JobRecord(job, indices, cluster);
-        line.run = Optional.of(window.truncate(run()));
+        line.run = Optional.of(
+                cluster.mode().truncatesEveryJob() ? window.truncateAsSlurm(run()) : window.truncate(run()));
+        return line;
+    }
+
+    /** Returns this line with the steps of the wall clock that its run has seen, if that still goes on. */
+    public JobRecord withClockStepsSoFar(Session session, long nowMillis) {
+        JobStatus status = job.getStatus();
+        if (status.getRunStartedClusterMillis() == 0 || !indices.isEmpty() || !run().isLast()) {
+            return this;
+        }
+        long step = ClockSteps.within(
+                nowMillis - status.getRunStartedMillis(),
+                cluster.clusterMillisAt(nowMillis) - status.getRunStartedClusterMillis(),
+                () -> ClockSteps.measuredMillis(MeasuredJob.measuredTasks(
+                        session,
+                        GetJobResponse.newBuilder()
+                                .setJob(job)
+                                .addAllTasks(tasks())
+                                .build())));
+        JobRecord line = new JobRecord(job, indices, cluster);
+        line.run = Optional.of(run().withTimes(run().startMillis(), 0, step));
         return line;
     }
 
@@ -225,6 +250,12 @@ public final class JobRecord {
 
     Tres requested() {
         return new Tres(total(Resources::getCpuMillicores), total(Resources::getMemoryBytes), total(Tres::gpus));
+    }
+
+    /** Returns whether the run has no node, and has had none. Only a run without a length costs a request. */
+    boolean isUnplaced() {
+        boolean hasRun = run().startMillis() != 0 && run().startMillis() != run().endMillis();
+        return !indices.isEmpty() || (!hasRun && nodes().isEmpty());
     }
 
     /** Only exclusive tasks hold more than they request. */

@@ -14,6 +14,7 @@ import java.util.Optional;
  *
  * @param restarts how many runs came before
  * @param firstAttempt is the first attempt of its tasks; those that join an elastic gang have later ones
+ * @param clockStepMillis is how far the wall clock was stepped forward during the run
  * @param termination has no code for the job's last run, whose status has it
  */
 public record JobRun(
@@ -24,6 +25,7 @@ public record JobRun(
         long submitMillis,
         long startMillis,
         long endMillis,
+        long clockStepMillis,
         Termination termination) {
     /** Returns the job's runs, the oldest first, and at least one. A job in its first attempt needs no events. */
     static List<JobRun> of(Job job, List<JobEvent> events) {
@@ -56,6 +58,7 @@ public record JobRun(
                             submit,
                             startOf(start, allocated, end),
                             finish.orElse(event).getTimeMillis(),
+                            finish.orElse(event).getClockStepMillis(),
                             end));
                     attempt = event.getAttempt();
                     submit = event.getTimeMillis();
@@ -83,6 +86,7 @@ public record JobRun(
                                 job.getStatus().getAllocatedMillis(),
                                 state.isFinal() ? job.getStatus().getTermination() : Termination.getDefaultInstance()),
                 job.getStatus().getFinishedMillis(),
+                state.isFinal() ? job.getStatus().getClockStepMillis() : 0,
                 Termination.getDefaultInstance()));
         return runs;
     }
@@ -104,6 +108,7 @@ public record JobRun(
                 array.getCreatedMillis(),
                 0,
                 array.getStatus().getFinishedMillis(),
+                0,
                 Termination.getDefaultInstance());
     }
 
@@ -111,7 +116,13 @@ public record JobRun(
         return lastAttempt == Integer.MAX_VALUE;
     }
 
+    JobRun withTimes(long start, long end, long clockStep) {
+        return new JobRun(restarts, firstAttempt, lastAttempt, state, submitMillis, start, end, clockStep, termination);
+    }
+
     long elapsedMillis(long nowMillis) {
-        return startMillis == 0 ? 0 : Math.max(0, (endMillis == 0 ? nowMillis : endMillis) - startMillis);
+        return startMillis == 0
+                ? 0
+                : Math.max(0, (endMillis == 0 ? nowMillis : endMillis) - startMillis - clockStepMillis);
     }
 }

@@ -4,18 +4,22 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ArrayStatus;
+import io.surestate.api.v1.CancelledElements;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobIds;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -144,12 +148,12 @@ public final class JobSelection {
     }
 
     /** Returns the lines of sacct: of each job the last run that passes the window and the filters, or with {@code -D} all. */
-    public List<JobRecord> runs(List<Job> jobs, TimeWindow window) {
+    public List<JobRecord> runs(List<Job> jobs, TimeWindow window, Predicate<JobRecord> counted) {
         Predicate<JobRecord> onNodes = filter.ofNodes();
         return lines(jobs, true)
                 .filter(filter.ofJob())
                 .map(line -> line.runs().stream()
-                        .filter(row -> window.contains(row.run()) && onNodes.test(row))
+                        .filter(row -> window.contains(row.run()) && onNodes.test(row) && counted.test(row))
                         .toList())
                 .flatMap(runs -> runs.stream().skip(options.has("duplicates") ? 0 : Math.max(0, runs.size() - 1)))
                 .toList();
@@ -169,11 +173,36 @@ public final class JobSelection {
         }
         IndexSet withJob = IndexSet.of(cluster.jobs().elements(array, true).stream()
                 .mapToInt(job -> job.getElement().getIndex()));
-        Job.Builder cancelled = array.toBuilder();
-        cancelled.getStatusBuilder().setPhase(JobPhase.JOB_PHASE_CANCELLED).clearTermination();
-        return Stream.concat(
-                queued,
-                elements(cancelled.build(), cancelledInQueue(array, withJob).toString()));
+        IndexSet cancelled = cancelledInQueue(array, withJob);
+        Function<IndexSet, Job> ended = cancelledArray(array);
+        Stream<IndexSet> lines = options.has("array")
+                ? cancelled.stream().mapToObj(index -> IndexSet.of(IntStream.of(index)))
+                : Stream.of(cancelled);
+        return Stream.concat(queued, lines.flatMap(line -> elements(ended.apply(line), line.toString())));
+    }
+
+    /** Gives the array the status of some elements that were cancelled while queued. They end with it, unless it has recorded when. */
+    private static Function<IndexSet, Job> cancelledArray(Job array) {
+        List<CancelledElements> recorded = array.getStatus().getArray().getCancellationsList();
+        Map<Integer, Integer> positions = new HashMap<>();
+        IntStream.range(0, recorded.size())
+                .forEach(position ->
+                        indices(recorded.get(position).getIndices()).forEach(index -> positions.put(index, position)));
+        return elements -> {
+            Job.Builder cancelled = array.toBuilder();
+            JobStatus.Builder status = cancelled
+                    .getStatusBuilder()
+                    .setPhase(JobPhase.JOB_PHASE_CANCELLED)
+                    .clearTermination();
+            elements.stream()
+                    .mapToObj(positions::get)
+                    .filter(Objects::nonNull)
+                    .max(Integer::compare)
+                    .map(recorded::get)
+                    .ifPresent(last ->
+                            status.setFinishedMillis(last.getTimeMillis()).setCancelledBy(last.getPrincipal()));
+            return cancelled.build();
+        };
     }
 
     /** Once elements have left the history, only those that the array itself lists are known to have been cancelled. */

@@ -1,5 +1,6 @@
 package io.surestate.slurm.job;
 
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.command.connect.Session;
@@ -22,15 +23,20 @@ public record MeasuredJob(JobRecord record, List<Task> tasks) {
                 .require(ids, true, cluster::unknownJob).stream()
                         .filter(job -> !JobSelection.isArray(job))
                         .flatMap(job -> cluster.jobs().find(job.getTenant(), job.getUid()).stream())
-                        .map(reply -> LiveUsages.of(session, reply)
-                                .map(live -> LiveUsages.withTotals(reply, live))
-                                .orElse(reply))
                         .map(reply -> new MeasuredJob(
-                                new JobRecord(reply.getJob(), "", cluster),
-                                reply.getTasksList().stream()
-                                        .filter(Task::hasUsage)
-                                        .toList()))
+                                new JobRecord(reply.getJob(), "", cluster), measuredTasks(session, reply)))
                         .toList();
+    }
+
+    /** Returns the tasks that are measured, the running ones with their totals so far. */
+    static List<Task> measuredTasks(Session session, GetJobResponse reply) {
+        return LiveUsages.of(session, reply)
+                .map(live -> LiveUsages.withTotals(reply, live))
+                .orElse(reply)
+                .getTasksList()
+                .stream()
+                .filter(Task::hasUsage)
+                .toList();
     }
 
     public LongSummaryStatistics each(ToLongFunction<TaskUsage> amount) {

@@ -94,7 +94,10 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
                 && overlaps(run.endMillis() == 0 ? run.submitMillis() : run.endMillis(), run.endMillis());
     }
 
-    /** Returns the part of a run that lies within, for {@code --truncate}. A run that starts later has no length. */
+    /**
+     * Returns the part of a run that lies within, for {@code --truncate}. A run that starts later has no length. As in the sums of
+     * usage, the time of a run in which the clock was stepped counts backwards from its end.
+     */
     JobRun truncate(JobRun run) {
         if (run.startMillis() == 0 || startMillis == NOW) {
             return run;
@@ -104,15 +107,17 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
             end = endMillis - REST_OF_SECOND;
         }
         long start = Math.max(run.startMillis(), startMillis);
-        return new JobRun(
-                run.restarts(),
-                run.firstAttempt(),
-                run.lastAttempt(),
-                run.state(),
-                run.submitMillis(),
-                end == 0 ? start : Math.min(start, end),
-                end,
-                run.termination());
+        long countedFrom = Math.max(run.startMillis() + run.clockStepMillis(), startMillis);
+        long shownStart = end == 0 ? start : Math.min(start, end);
+        return run.withTimes(shownStart, end, run.clockStepMillis() == 0 ? 0 : countedFrom - shownStart);
+    }
+
+    /** Truncates as Slurm does, which gives every run an end, and one that has not started a start at that end. */
+    JobRun truncateAsSlurm(JobRun run) {
+        JobRun part = truncate(run);
+        long last = endMillis == NOW ? nowMillis : Math.min(nowMillis, endMillis - REST_OF_SECOND);
+        long end = part.endMillis() == 0 || part.endMillis() > endMillis ? last : part.endMillis();
+        return part.withTimes(part.startMillis() == 0 ? end : part.startMillis(), end, part.clockStepMillis());
     }
 
     /** Describes the window for {@code --verbose}. */

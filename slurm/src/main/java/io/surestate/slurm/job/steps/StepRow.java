@@ -41,7 +41,9 @@ public record StepRow(JobRecord job, JobStep step, boolean isBatch, String origi
     }
 
     private long elapsedMillis(long nowMillis) {
-        return Math.max(0, (endMillis() == 0 ? nowMillis : endMillis()) - step.getStartedMillis());
+        return isBatch
+                ? job.elapsedMillis(nowMillis)
+                : Math.max(0, (endMillis() == 0 ? nowMillis : endMillis()) - step.getStartedMillis());
     }
 
     private String exitCode() {
