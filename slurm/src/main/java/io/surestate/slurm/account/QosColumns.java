@@ -4,6 +4,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.v1.ClassLimits;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSize;
+import io.surestate.slurm.batch.QosNames;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import java.util.Collection;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 /** Defines the lines and fields of {@code sacctmgr show qos}. */
 public final class QosColumns {
     /** A job that has no QOS is shown with this one. */
-    public static final String NORMAL = "normal";
+    public static final String NORMAL = QosNames.NORMAL;
 
     private static final String FORMAT =
             "Name,Priority,Preempt,GrpTRES,GrpJobs,GrpSubmit,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU,"

@@ -63,7 +63,8 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                         !one.getQos() && (others.isEmpty() ? one.getIsDefault() : others.contains(one.getName())))
                 .sorted(Comparator.comparingInt(one -> others.indexOf(one.getName())))
                 .toList();
-        return new PartitionChoice(String.join(",", others), options.get("qos").orElse(""), pools, partitions);
+        String qos = QosNames.resolve(options.get("qos").orElse(""), classes.values());
+        return new PartitionChoice(String.join(",", others), qos, pools, partitions);
     }
 
     /** Returns whether the job may get this node. */

@@ -84,8 +84,9 @@ final class Sacctmgr extends SlurmCommand {
                     options,
                     QosColumns.create(),
                     (classes, account) -> QosColumns.rows(classes, account)
-                            .filter(row ->
-                                    !options.has("qos") || options.list("qos").contains(QosColumns.name(row.qos()))));
+                            .filter(row -> !options.has("qos")
+                                    || options.list("qos").stream()
+                                            .anyMatch(QosColumns.name(row.qos())::equalsIgnoreCase)));
         } else {
             Columns<Association> columns = Association.columns();
             columns.add("Name", "", columns.get(entity.key).value());

@@ -9,6 +9,7 @@ import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.DependencyList;
 import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.batch.QosNames;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.batch.SlurmPriority;
 import java.time.ZonedDateTime;
@@ -100,7 +101,9 @@ final class JobSettings {
             case "starttime", "eligibletime" -> fields -> fields.setNotBeforeMillis(startMillis(key, value));
             case "deadline" -> fields -> fields.setDeadlineMillis(Times.futureMillis(key, value, now));
             case "partition" -> fields -> fields.setJobClass(value);
-            case "qos" -> fields -> fields.setQos(value);
+            case "qos" ->
+                fields ->
+                        fields.setQos(QosNames.resolve(value, cluster.classes().values()));
             case "comment" -> fields -> fields.setComment(value);
             default -> throw Values.bad("setting", word, KEYS);
         };

@@ -11,10 +11,13 @@ import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.account.QosColumns;
 import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.batch.QosNames;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -33,6 +36,7 @@ public final class OptionFilter {
     private final SlurmOptions options;
     private final UserFilter users;
     private final SetMultimap<String, String> nodesByAddress = HashMultimap.create();
+    private final Map<String, String> qosByName = new HashMap<>();
     private @Nullable List<String> hosts;
 
     public OptionFilter(ClusterQueries cluster, SlurmOptions options) {
@@ -45,6 +49,7 @@ public final class OptionFilter {
     public JobFilter.Builder forServer() {
         List<String> partitions = options.list("partition");
         Stream<String> qos = options.list("qos").stream()
+                .map(this::qos)
                 .flatMap(name ->
                         Stream.of(name, name + JobClasses.QOS_SUFFIX, name.equals(QosColumns.NORMAL) ? "" : name));
         return JobFilter.newBuilder()
@@ -56,6 +61,11 @@ public final class OptionFilter {
                 .addAllPartitions(limited(partitions.contains(JobFilters.ANY_PARTITION) ? List.of() : partitions))
                 .addAllQos(limited(qos.distinct().toList()))
                 .addAllNodes(limited(nodes()));
+    }
+
+    private String qos(String name) {
+        return qosByName.computeIfAbsent(
+                name, any -> QosNames.resolve(name, cluster.classes().values()));
     }
 
     private static Collection<String> limited(Collection<String> values) {
@@ -98,7 +108,7 @@ public final class OptionFilter {
                 .and(anyOf(
                         "account",
                         (name, row) -> Names.ofAccount(name).equals(row.job().getTenant())))
-                .and(anyOf("qos", (name, row) -> name.equals(JobColumns.qos(row))))
+                .and(anyOf("qos", (name, row) -> qos(name).equals(JobColumns.qos(row))))
                 .and(anyOf(
                         "partition",
                         (name, row) -> Values.list(JobColumns.partition(row)).contains(name)));
