@@ -31,7 +31,7 @@ public interface Caller {
 
     /** Returns the time zone in which local times are read and shown. */
     default ZoneId zone() {
-        return ZoneId.systemDefault();
+        return ThisProcess.zone();
     }
 
     default StandardInput input() {

@@ -19,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Optional;
 
 /** Asks the operating system about this process and for its files. Commands go through {@link Caller}. */
@@ -33,6 +34,10 @@ final class ThisProcess {
 
     static Account account() {
         return new Account(uid(), System.getProperty("user.name"), Path.of(System.getProperty("user.home")));
+    }
+
+    static ZoneId zone() {
+        return Optional.ofNullable(System.getenv("TZ")).flatMap(PosixZone::of).orElseGet(ZoneId::systemDefault);
     }
 
     private static long uid() {

@@ -10,8 +10,10 @@ import io.surestate.api.v1.ListUsageSumsRequest;
 import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.UsageDimension;
 import io.surestate.client.SurestateException;
+import io.surestate.command.PosixZone;
 import io.surestate.command.connect.Session;
 import io.surestate.command.job.UsageSums;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,7 @@ final class UsageReader {
                 .setTenant(session.tenant())
                 .setStartMillis(period.startMillis())
                 .setEndMillis(period.endsNow() ? 0 : period.endMillis())
-                .setTimeZone(period.zone().getId())
+                .setTimeZone(PosixZone.portableName(period.zone(), Instant.ofEpochMilli(period.endMillis())))
                 .setSubtenants(subtenants);
         totals.by().forEach(key -> request.addBy(UsageDimension.valueOf("USAGE_DIMENSION_" + key.name())));
         ListUsageSumsResponse sums = UsageSums.read(session, request);
