@@ -37,6 +37,16 @@ class ExportTest {
     }
 
     @Test
+    void addsUnfinishedJobsOnRequest() {
+        CommandRun run = CommandRun.of(cluster, "export", "--unfinished");
+
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.out())
+                .hasLineCount(
+                        (int) CommandRun.of(cluster, "export").out().lines().count() + 1);
+    }
+
+    @Test
     void leavesOutWhatEndedEarlier() {
         cluster.clusterMillis = Instant.parse("2026-09-21T15:14:25Z").toEpochMilli();
         assertThat(CommandRun.of(cluster, "export", "--since", "30m").out()).isEmpty();

@@ -71,6 +71,14 @@ class NodeCommandsTest extends CommandFixture {
         assertThat(run("node", "cordon").code()).isEqualTo(2);
     }
 
+    @Test
+    void takesHostLists() {
+        assertThat(run("node", "cordon", "n[08-09],big", "last").out().lines().map(line -> line.split(" ", 2)[0]))
+                .containsExactly("n08", "n09", "big", "last");
+        assertThat(run("node", "uncordon", "n[1-3]").out()).hasLineCount(3);
+        assertThat(run("node", "drain", "n[1-").code()).isEqualTo(2);
+    }
+
     private static GetNodeResponse draining(int allocations) {
         Node.Builder node = Samples.node().toBuilder();
         node.getStatusBuilder()

@@ -53,6 +53,9 @@ public final class Export extends ClusterCommand {
             description = "Only records that ended within this duration, such as 25h.")
     private @Nullable String since;
 
+    @Option(names = "--unfinished", description = "Begin with the jobs that wait or run, whatever --since says.")
+    private boolean unfinished;
+
     public Export(CliContext context, Connection connection) {
         super(context, connection);
     }
@@ -72,15 +75,23 @@ public final class Export extends ClusterCommand {
                         .addPhases(JobPhase.JOB_PHASE_CANCELLED))
                 .setIncludeFinished(true)
                 .build();
-        for (ListJobsResponse reply : new JobPages(session, request)) {
-            reply.getJobsList().forEach(job -> printer.next(whole(session, job), job::getUid));
-            session.forgetReplies();
+        // In this order, a job that ends meanwhile is exported twice rather than not at all.
+        if (unfinished) {
+            export(session, ListJobsRequest.newBuilder().setSummary(true).build(), printer);
         }
+        export(session, request, printer);
         if (!ReleasedAllocations.each(
                 session, endedAfter, changes -> printer.next(allocation(changes), changes.get(0)::getId))) {
             context.err().println("Allocations without a job were not exported: upgrade the servers to list them.");
         }
         return ExitCode.DONE;
+    }
+
+    private static void export(Session session, ListJobsRequest request, Printer printer) {
+        for (ListJobsResponse reply : new JobPages(session, request)) {
+            reply.getJobsList().forEach(job -> printer.next(whole(session, job), job::getUid));
+            session.forgetReplies();
+        }
     }
 
     private static Resource allocation(List<Allocation> changes) {

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  ssctl node cordon node-17 --reason \"fan noise\"",
-            "  ssctl node cordon node-17 node-18"
+            "  ssctl node cordon node-17 node-18",
+            "  ssctl node cordon 'node-[17-24]'"
         })
 public final class NodeCordon extends ClusterCommand {
 

@@ -10,15 +10,22 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Values;
+import io.surestate.manifest.hardware.HardwareException;
+import io.surestate.manifest.hardware.HostList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The node arguments of a command that sends one request per node. */
 final class NodeNames {
-    @Parameters(arity = "1..*", paramLabel = "NODE", description = "Node names.")
-    private List<String> names = new ArrayList<>();
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "NODE",
+            description = "Node names, or lists such as node[01-16,20],login1.")
+    private List<String> words = new ArrayList<>();
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -28,6 +35,7 @@ final class NodeNames {
 
     /** Returns the nodes in argument order. The first uses the given request id; the others append their index. */
     List<Target> each() {
+        List<String> names = all();
         String first = mutation.requestId();
         String last = first + "." + (names.size() - 1);
         if (!first.isEmpty() && names.size() > 1 && last.length() > ApiLimits.REQUEST_ID_CHARS_MAX) {
@@ -67,6 +75,16 @@ final class NodeNames {
     }
 
     List<String> all() {
-        return List.copyOf(names);
+        return words.stream()
+                .flatMap(word -> word.contains("[") || word.contains(",") ? expand(word).stream() : Stream.of(word))
+                .toList();
+    }
+
+    private static List<String> expand(String list) {
+        try {
+            return HostList.expand(list);
+        } catch (HardwareException malformed) {
+            throw Values.bad("NODE", list, "names, or a list such as node[01-16,20],login1");
+        }
     }
 }
