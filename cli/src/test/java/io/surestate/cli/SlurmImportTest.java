@@ -8,6 +8,7 @@ import io.surestate.api.ConfigResources;
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import io.surestate.cli.resource.ResourceFiles;
 import java.io.IOException;
@@ -16,8 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +165,9 @@ class SlurmImportTest {
             MaxTime=30 > MaxNodes=0 > partition debug: maxnodes=0
             00:20:00 > 00:00:00 > QOS debug: maxwall=00:00:00
             gres/gpu=2, > node=0, > QOS normal: maxtrespu=node=0
+            ClusterName=lab > AuthInfo="a","b c" Prolog=/one > cluster: prolog=/one
+            CR_Core_Memory > CR_Socket_Memory > selecttypeparameters=CR_Socket_Memory
+            =limits,qos > =limits,wckeys > accountingstorageenforce=wckeys
             Fairshare=10 > Fairshare=0 > account my_lab: fairshare=0
             User - 'bob' > User - 'admin' > user admin in other: name=admin
             Nodes=fat > Nodes=gone > partition staff: nodes=gone
@@ -208,6 +215,95 @@ class SlurmImportTest {
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains(message);
         assertThat(directory.resolve("site")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '>', textBlock = """
+            select/cons_tres > OverSubscribe=EXCLUSIVE > true > false
+            select/cons_tres > Shared=exclusive > true > false
+            select/cons_tres > ExclusiveUser=YES > true > true
+            select/cons_tres > ExclusiveTopo=YES > true > true
+            select/cons_tres > ExclusiveUser=NO > false > false
+            select/linear > OverSubscribe=NO > true > false
+            select/linear > OverSubscribe=YES > true > true
+            select/linear > OverSubscribe=FORCE:2 > false > true
+            """)
+    void givesWholeNodesWhereSlurmDoes(String select, String setting, boolean whole, boolean listed)
+            throws IOException {
+        CommandRun run =
+                runImport(text -> text.replace("LLN=YES", setting).replace("ClusterName=lab", "SelectType=" + select));
+
+        assertThat(jobClass("batch").getExclusive()).isEqualTo(whole);
+        assertThat(run.out().toLowerCase(Locale.ROOT).contains(setting.toLowerCase(Locale.ROOT)))
+                .isEqualTo(listed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LLN=YES,6,12000", "QOS=normal,4,8000"})
+    void relativeLimitsAreSharesOfTheClusterOrThePartition(String setting, int cores, long mebibytes)
+            throws IOException {
+        runImport(text -> text.replace("LLN=YES", setting)
+                .replace("DenyOnLimit", "Relative")
+                .replace("gres/gpu=2,mem=1.50T", "cpu=50,mem=50M,gres/gpu=75"));
+
+        Quota limit = jobClass("normal").getPerUser().getAmounts();
+        assertThat(limit.getCpuMillicores()).isEqualTo(cores * 1_000L);
+        assertThat(limit.getMemoryBytes()).isEqualTo(mebibytes << 20);
+        assertThat(limit.getDevices(0).getAmount()).isEqualTo(3);
+        assertThat(jobClass("normal").getPerUser().getRunningJobs()).isEqualTo(3);
+    }
+
+    @Test
+    void dynamicNodesJoinTheirPartitions() throws IOException {
+        CommandRun run = runImport(text -> text.replaceAll("NodeName=.*\n", "")
+                .replace("batch Nodes=N[1-2]", "batch Nodes=ALL")
+                .replace("DenyOnLimit", "Relative"));
+
+        assertThat(jobClass("batch").getNodesList()).isEmpty();
+        assertThat(jobClass("batch").getPreemptedByList()).containsExactly("debug");
+        assertThat(jobClass("staff").getNodeSelectorList()).containsExactly("fat");
+        assertThat(jobClass("normal").getPerUser().getAmounts()).isEqualTo(Quota.getDefaultInstance());
+        assertThat(run.out()).contains("nodename=dynamic", "maxtrespu=gres/gpu=2%");
+    }
+
+    @Test
+    void featuresTypesAndSwitchesBecomeKeysOfTheAgents() throws IOException {
+        file("gres.conf", "NodeName=N2 Name=gpu Type=tesla File=/dev/nvidia[0-1]\nName=mps Count=200\n");
+        file("topology.conf", "SwitchName=leaf Nodes=N[1-2],odd_one\nSwitchName=top Switches=leaf\n");
+        CommandRun run = runImport(text -> text.replace("ClusterName=lab", "TopologyPlugin=topology/tree")
+                .replace("Features=fat", "Features=fat,2024,a+b Gres=gpu:a100:2(S:0,1)"));
+
+        assertThat(directory.resolve("site/agents/big.yaml"))
+                .content()
+                .contains("fat: \"\"", "\"2024\": \"\"", "a100: \"\"");
+        assertThat(directory.resolve("site/agents/n2.yaml"))
+                .content()
+                .containsSubsequence("tesla:", "domains:", "top", "leaf");
+        assertThat(directory.resolve("site/agents/n1.yaml")).content().doesNotContain("labels");
+        assertThat(run.out())
+                .contains("features=a+b", "gres.conf:2: gres: name=mps")
+                .doesNotContain("topologyplugin");
+    }
+
+    @Test
+    void aFileBesideTheConfigurationThatCannotBeReadIsListed() throws IOException {
+        file("gres.conf", "nonsense\n");
+
+        assertThat(runImport(text -> text).out()).contains("file=gres.conf", "gres.conf:1");
+    }
+
+    @Test
+    void theSameCauseGivesOneLineAndTheFileHasEachSetting() throws IOException {
+        String users = IntStream.range(0, 103)
+                .mapToObj(number -> "User - 'u" + number + "':Fairshare=5\n")
+                .collect(Collectors.joining());
+        CommandRun run = runImport(text -> text.replace("User - 'bob'", users + "User - 'bob'"));
+
+        assertThat(run.out().lines().filter(line -> line.contains("fairshare=5")))
+                .singleElement()
+                .asString()
+                .endsWith("and 102 more");
+        assertThat(directory.resolve("site/not-imported.txt")).content().contains("user u102 in other: fairshare=5");
     }
 
     @Test

@@ -52,8 +52,8 @@ public final class ResourceApply extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        ApplyResourcesRequest.Builder request = ApplyResourcesRequest.newBuilder()
-                .addAllResources(ResourceFiles.read(files, context.in(), session.tenant()));
+        ApplyResourcesRequest.Builder request =
+                ApplyResourcesRequest.newBuilder().addAllResources(ResourceFiles.read(files, context.in(), session));
         requireLevel(session, request.getResourcesList());
         request.setHeader(session.header(mutation.requestId()));
         ChangeResourcesResponse response = session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build());

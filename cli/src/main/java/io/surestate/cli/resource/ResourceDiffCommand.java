@@ -46,7 +46,7 @@ public final class ResourceDiffCommand extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         DiffResourcesRequest request = DiffResourcesRequest.newBuilder()
-                .addAllResources(ResourceFiles.read(files, context.in(), session.tenant()))
+                .addAllResources(ResourceFiles.read(files, context.in(), session))
                 .build();
         List<ResourceDiff> diffs = session.call(ConfigurationGrpc.getDiffResourcesMethod(), request)
                 .getDiffsList();

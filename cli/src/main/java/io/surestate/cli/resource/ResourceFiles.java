@@ -4,10 +4,14 @@ import com.google.protobuf.Message;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ResourceManifest;
 import io.surestate.command.Caller;
 import io.surestate.command.CliException;
+import io.surestate.command.connect.Session;
 import io.surestate.command.input.ManifestDirectory;
 import io.surestate.command.input.ManifestFiles;
 import io.surestate.manifest.dialect.ManifestException;
@@ -19,6 +23,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads the objects of the files and directories that {@code -f} names. */
@@ -28,13 +34,48 @@ public final class ResourceFiles {
 
     private ResourceFiles() {}
 
-    /** A service that names no tenant gets {@code tenant}, which may be empty. */
+    /** Returns the objects without any patch of the settings. A service that names no tenant gets {@code tenant}, which may be empty. */
     public static List<ConfigResource> read(List<String> names, InputStream in, String tenant) {
+        return read(names, in, tenant, patch -> Optional.empty());
+    }
+
+    /** Returns the objects to put into a cluster, where a patch becomes the cluster's settings with its changes. */
+    static List<ConfigResource> read(List<String> names, InputStream in, Session session) {
+        return read(names, in, session.tenant(), patch -> Optional.of(patched(session, patch)));
+    }
+
+    /** The expected revision keeps a change that somebody makes meanwhile from being lost. */
+    private static ConfigResource patched(Session session, ClusterSettings patch) {
+        ClusterSettings present = session
+                .call(
+                        ConfigurationGrpc.getListResourcesMethod(),
+                        ListResourcesRequest.newBuilder().addKinds("settings").build())
+                .getResourcesList()
+                .stream()
+                .map(ConfigResource::getSettings)
+                .findFirst()
+                .orElseThrow(
+                        () -> CliException.refused("NOT_FOUND: settings (expected: a cluster that shows them to you)"));
+        return ConfigResource.newBuilder()
+                .setExpectedRevision(present.getRevision())
+                .setSettings(present.toBuilder().clearRevision().clearPending().mergeFrom(patch))
+                .build();
+    }
+
+    private static List<ConfigResource> read(
+            List<String> names,
+            InputStream in,
+            String tenant,
+            Function<ClusterSettings, Optional<ConfigResource>> patches) {
         Map<String, String> sources = new HashMap<>();
         List<ConfigResource> all = new ArrayList<>();
         for (String file : names.stream().flatMap(ResourceFiles::files).toList()) {
             for (ConfigResource given : ManifestFiles.read(
-                    Caller.SELF, file, in, "objects such as tenant: {name: vision}", ResourceFiles::parse)) {
+                    Caller.SELF,
+                    file,
+                    in,
+                    "objects such as tenant: {name: vision}",
+                    (source, text) -> parse(source, text, patches))) {
                 ConfigResource resource = inTenant(given, tenant);
                 String earlier = ConfigResources.name(resource).isEmpty()
                         ? null
@@ -73,7 +114,8 @@ public final class ResourceFiles {
                 : Stream.of(name);
     }
 
-    private static List<ConfigResource> parse(String source, String text) {
+    private static List<ConfigResource> parse(
+            String source, String text, Function<ClusterSettings, Optional<ConfigResource>> patches) {
         List<ConfigResource> resources = new ArrayList<>();
         for (Message document :
                 new ManifestReader().readDocuments(source, text, ResourceManifest.getDefaultInstance())) {
@@ -82,6 +124,9 @@ public final class ResourceFiles {
                 resources.add(manifest.getResource());
             }
             resources.addAll(manifest.getResourcesList());
+            if (manifest.hasSettingsPatch()) {
+                patches.apply(manifest.getSettingsPatch()).ifPresent(resources::add);
+            }
         }
         if (resources.stream().map(ConfigResources::kind).anyMatch(String::isEmpty)) {
             throw new ManifestException(source + ": an object without a kind (expected: one of the keys "

@@ -25,8 +25,8 @@ public record SlurmLine(HardwareSource source, int number, Map<String, String> v
 
     private static final Pattern INCLUDE_LINE = Pattern.compile("(?i)\\s*include\\s+(\\S+)\\s*");
     private static final Pattern COMMENT = Pattern.compile("(?<!\\\\)#");
-    private static final Pattern PAIR =
-            Pattern.compile("\\G\\s*([A-Za-z][\\w.]*)\\s*[-*+/]?=\\s*(\"[^\"]*\"|(?!\")\\S*)\\s*");
+    private static final Pattern PAIR = Pattern.compile(
+            "\\G\\s*([A-Za-z][\\w.]*)\\s*[-*+/]?=\\s*(\"[^\"]*+\"(?:,(?:\"[^\"]*+\"|[^\\s\"]++))*+|(?!\")\\S*)\\s*");
 
     private static final Pattern LOOKS_LIKE_PAIR = Pattern.compile("[A-Za-z][\\w.]*[-*+/]?=.*");
 
@@ -69,7 +69,7 @@ public record SlurmLine(HardwareSource source, int number, Map<String, String> v
         int end = 0;
         while (pair.find()) {
             String value = pair.group(2);
-            String bare = value.startsWith("\"") ? value.substring(1, value.length() - 1) : value;
+            String bare = value.startsWith("\"") ? value.replace("\"", "") : value;
             if (values.put(pair.group(1).toLowerCase(Locale.ROOT), bare) != null) {
                 throw source.at(number, pair.group(1), value, "each key once");
             }

@@ -61,8 +61,16 @@ final class AccountDump {
             case "parent" -> parent = account(place, Names.ofAccount(name)).tenant;
             case "account" -> addAccount(place, Names.ofAccount(name), entry);
             case "user" -> addUser(place, name, entry);
-            default -> entry.reportAsUnneeded("name", "QOS are read from the table that --qos names.");
+            default -> addQos(entry);
         }
+    }
+
+    /** The table of QOS has all but these limits. */
+    private static void addQos(Entry entry) {
+        entry.reportAsUnneeded("name", "QOS are read from the table that --qos names.");
+        entry.rest().stream()
+                .filter(key -> key.matches(".*accrue.*|maxtresrunmins.*|minprio.*|limitfactor"))
+                .forEach(key -> entry.report(key, Advice.ofAccounting(key)));
     }
 
     private void addAccount(String place, String tenant, Entry entry) {

@@ -14,30 +14,15 @@ final class ClusterSettings {
     private static final long HALF_LIFE_MILLIS_DEFAULT = Duration.ofDays(7).toMillis();
     private static final long HALF_LIFE_MILLIS_MAX = Duration.ofDays(365).toMillis();
 
-    private static final String OF_DAEMONS = "(slurmctld|slurmd|slurmsched|slurmuser|control|backup|auth|cred|crypto"
-            + "|jobcredential|accountingstor|defaultstorage|jobcomp|jobacct|acctgather|plugindir|statesave|proctrack|taskplugin"
-            + "|switchtype|debugflags|logtime|treewidth|messagetimeout|tcptimeout|communication|returntoservice|fastschedule"
-            + "|cachegroups|schedulerport|grestypes|selecttype|clustername|minjobage|maxjobcount|srunportrange|prioritycalc"
-            + "|batchstart|unkillable|launchtype|maxjobid|firstjobid).*";
-
-    /** This pairs a pattern of keys with the advice for them. */
-    private static final List<Map.Entry<String, String>> ADVICE = List.of(
+    private static final String MEMORY_IS_ENFORCED =
+            "Memory is always allocated and enforced, by default up to 1 GiB for each CPU. Set defaultMemoryPerCpu in the classes.";
+    /** Slurm reads these files if they lie beside its configuration. */
+    private static final List<Map.Entry<String, String>> OTHER_FILES = List.of(
+            Map.entry("plugstack.conf", Advice.ofCluster("plugstackconfig")),
             Map.entry(
-                    "(prolog|epilog|healthcheck).*",
-                    "Set the hooks in the agents' configuration; see operate/nodes.md."),
-            Map.entry("jobsubmitplugins", "Rewrite its rules as a submit hook; see optional/submit-hook.md."),
-            Map.entry("mail.*", "Set the section mail in the servers' configuration; see use/notifications.md."),
-            Map.entry("(resume|suspend).*", "Node pools start and stop nodes; see optional/pools.md."),
-            Map.entry("topology.*", "Set domains in the agents' configuration; ssctl topology import shows them."),
-            Map.entry("licenses", "Declare them with ssctl consumables set."),
-            Map.entry("privatedata", "Set jobVisibility; see operate/login-host.md."),
-            Map.entry("usepam", "See optional/ssh.md."),
-            Map.entry("mpidefault", "srun chooses the MPI interface; see use/slurm.md."),
-            Map.entry(
-                    "priority.*",
-                    "There is no priority formula: the order is class priority, fair share, then size and age."),
-            Map.entry("scheduler.*", "The scheduler always backfills, and has no such parameters."),
-            Map.entry("defmemper.*|defcpupergpu", "Only a default memory for each CPU can be set."));
+                    "cgroup.conf",
+                    "Cores, memory and devices are always confined. Check drivers.controlGroups; see use/isolation.md."),
+            Map.entry("oci.conf", "Set drivers.runtime in the agents' configuration; see use/containers.md."));
 
     private ClusterSettings() {}
 
@@ -58,30 +43,90 @@ final class ClusterSettings {
     }
 
     static void reportRest(SlurmConfFile conf) {
-        Entry select = conf.setting("selecttypeparameters");
-        if (conf.peek("selecttypeparameters").contains("memory")) {
-            select.take("selecttypeparameters");
-        } else {
-            select.report(
-                    "selecttypeparameters",
-                    "Memory is always allocated and enforced, by default up to 1 GiB for each CPU.");
+        reportUnits(conf.setting("selecttypeparameters"));
+        if (conf.peek("selecttypeparameters").isEmpty()) {
+            conf.setting("selecttypeparameters").report("selecttypeparameters", MEMORY_IS_ENFORCED);
         }
+        conf.setting("selecttype").takeIf("selecttype", "select/(cons_tres|cons_res|linear)");
         conf.setting("schedulertype").takeIf("schedulertype", "sched/backfill");
-        conf.setting("mpidefault").takeIf("mpidefault", "none");
+        conf.setting("preempttype").takeIf("preempttype", "(preempt/)?(none|qos|partition_prio)");
+        conf.setting("returntoservice").takeIf("returntoservice", "2");
         conf.setting("killwait").takeIf("killwait", Long.toString(JobLimits.STOP_GRACE_MILLIS_SBATCH / 1_000));
-        Stream.of("waittime", "inactivelimit", "overtimelimit")
-                .forEach(key -> conf.setting(key).takeIf(key, "0"));
-        Stream.of("preempttype", "preemptmode", "enforcepartlimits", "accountingstorageenforce")
+        Stream.of(
+                        "mpidefault",
+                        "switchtype",
+                        "topologyplugin",
+                        "jobcontainertype",
+                        "mcsplugin",
+                        "priorityusageresetperiod")
+                .forEach(key -> conf.setting(key).takeIf(key, "(\\w+/)?none"));
+        Stream.of(
+                        "waittime",
+                        "inactivelimit",
+                        "overtimelimit",
+                        "resvoverrun",
+                        "completewait",
+                        "killonbadexit",
+                        "jobfileappend",
+                        "vsizefactor",
+                        "usepam",
+                        "trackwckey")
+                .forEach(key -> conf.setting(key).takeIf(key, "0|no"));
+        if (conf.peek("preemptmode").contains("gang")) {
+            conf.setting("preemptmode").report("preemptmode", Advice.SHARED_CORES);
+        }
+        if (conf.enforces("wckeys")) {
+            conf.setting("accountingstorageenforce")
+                    .report("accountingstorageenforce", "wckeys", Advice.ofCluster("trackwckey"));
+        }
+        Stream.of("preemptmode", "enforcepartlimits", "accountingstorageenforce")
                 .forEach(key -> conf.setting(key).take(key));
+        reportDefaults(conf);
         for (Entry line : conf.settings()) {
             line.rest().stream()
-                    .filter(key -> key.matches(OF_DAEMONS))
+                    .filter(Advice.OF_DAEMONS::contains)
                     .forEach(key -> line.reportAsUnneeded(key, "It configures Slurm's own daemons."));
-            line.reportRest(key -> ADVICE.stream()
-                    .filter(advice -> key.matches(advice.getKey()))
-                    .map(Map.Entry::getValue)
-                    .findFirst()
-                    .orElse(Entry.NO_COUNTERPART));
+            line.reportRest(Advice::ofCluster);
+        }
+        OTHER_FILES.forEach(other -> conf.readBeside(other.getKey(), source -> {
+            if (source.text().lines().anyMatch(line -> line.matches("\\s*[^#\\s].*"))) {
+                conf.entry(source.name(), "cluster").report("file", other.getKey(), other.getValue());
+            }
+        }));
+    }
+
+    /** Lists what differs from Slurm although no line says so. */
+    private static void reportDefaults(SlurmConfFile conf) {
+        if (conf.peek("jobrequeue").isEmpty()) {
+            conf.setting("jobrequeue").report("jobrequeue", "1", Advice.ofCluster("jobrequeue"));
+        }
+        Entry cluster = conf.entry(conf.file(), "cluster");
+        cluster.report(
+                "--time",
+                "0",
+                "A job with -t 0 or -t UNLIMITED runs under the limit of its class, where Slurm holds or refuses it. Tell users.");
+        cluster.report(
+                "--nodes",
+                "N",
+                "A job that needs more nodes than have registered is refused, where Slurm keeps it pending. Start the agents before users submit.");
+    }
+
+    /** Lists the parts of the SelectTypeParameters of the cluster or a partition that have no counterpart. */
+    static void reportUnits(Entry entry) {
+        String key = "selecttypeparameters";
+        List<String> words = entry.takeList(key);
+        if (!words.isEmpty() && words.stream().noneMatch(word -> word.matches("(?i).*memory"))) {
+            entry.report(key, MEMORY_IS_ENFORCED);
+        }
+        for (String word : words) {
+            if (word.matches("(?i)CR_Socket.*")) {
+                entry.report(key, word, "Jobs get cores, not whole sockets. A submit hook can round their cores up.");
+            } else if (!word.matches("(?i)CR_(CPU|Core)(_Memory)?|CR_Memory")) {
+                entry.report(
+                        key,
+                        word,
+                        "It does not change how tasks are laid out. Users can give -m, --ntasks-per-node and -c.");
+            }
         }
     }
 }

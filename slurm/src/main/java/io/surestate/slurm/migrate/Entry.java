@@ -19,8 +19,6 @@ import java.util.stream.Stream;
 final class Entry {
     private static final String ZERO = "It cannot be 0, and is left out.";
 
-    static final String NO_COUNTERPART = "It has no counterpart.";
-
     private final String place;
     private final String subject;
     private final Map<String, String> values;

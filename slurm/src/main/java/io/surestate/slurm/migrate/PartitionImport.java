@@ -22,6 +22,9 @@ final class PartitionImport {
     /** Splits a host list at the commas outside of brackets. */
     private static final Pattern HOST_PATTERN = Pattern.compile("[^,\\[]+(?:\\[[^]]*])?");
 
+    /** This stands for nodes that no line names, which may be in any other partition too. */
+    private static final String ANY_NODE = "*";
+
     private static final String CLOSED = " Only the admin may use the partition until you set its allow.";
 
     private final SlurmConfFile conf;
@@ -29,7 +32,13 @@ final class PartitionImport {
     private final Optional<Association> accounts;
     private final List<Partition> partitions = new ArrayList<>();
 
-    private record Partition(Entry entry, JobClass.Builder rules, Set<String> nodes, int tier) {}
+    private record Partition(Entry entry, JobClass.Builder rules, Set<String> nodes, int tier) {
+        boolean overlaps(Partition other) {
+            return nodes.contains(ANY_NODE)
+                    || other.nodes.contains(ANY_NODE)
+                    || !Collections.disjoint(nodes, other.nodes);
+        }
+    }
 
     /**
      * Prepares the conversion of the partitions in the file.
@@ -58,12 +67,45 @@ final class PartitionImport {
         if (!ClassImport.take(entry, "partitionname", name)) {
             return;
         }
-        Set<String> nodes = conf.takeNodes(entry);
-        if (nodes.isEmpty()) {
-            entry.report("nodes", "The partition is left out, since it has no nodes.");
-            return;
-        }
+        SlurmConfFile.Members members = conf.members(entry);
+        Set<String> nodes = members.nodes();
         JobClass.Builder rules = JobClass.newBuilder().setName(name);
+        entry.take("nodes");
+        if (conf.hasDynamicNodes() && members.all()) {
+            nodes = Set.of(ANY_NODE);
+        } else if (conf.hasDynamicNodes()
+                && nodes.isEmpty()
+                && !members.features().isEmpty()) {
+            rules.addNodeSelector(String.join("|", members.features()));
+            nodes = Set.of(ANY_NODE);
+        } else if (nodes.isEmpty()) {
+            entry.report(
+                    "nodes", "The partition is left out, since it has no nodes. Name them, or ALL, and import again.");
+            return;
+        } else {
+            takeNodes(entry, rules, members);
+        }
+        takeExclusive(entry, rules);
+        takePartitionQos(entry, rules);
+        takeLimits(entry, rules);
+        takeAccess(entry, rules);
+        partitions.add(new Partition(
+                entry, rules, nodes, entry.takeCount("prioritytier", "priority").orElse(1)));
+    }
+
+    private void takeNodes(Entry entry, JobClass.Builder rules, SlurmConfFile.Members members) {
+        Set<String> nodes = members.nodes();
+        List<String> undefined = nodes.stream()
+                .filter(node -> !conf.featuresByNode().containsKey(node))
+                .toList();
+        if (!undefined.isEmpty()) {
+            entry.report("nodes", HostRanges.of(undefined), "They are carried over, but no NodeName line has them.");
+        }
+        if (conf.hasDynamicNodes() && !members.features().isEmpty()) {
+            entry.report(
+                    "nodes",
+                    "Only the nodes that a line names are carried over. Add dynamic ones to the class's nodes.");
+        }
         HOST_PATTERN
                 .matcher(HostRanges.of(List.copyOf(nodes)))
                 .results()
@@ -74,11 +116,6 @@ final class PartitionImport {
                 .ifPresent(hosts -> {
                     throw Values.bad(entry.field("Nodes"), hosts, "names of letters, digits and .-_");
                 });
-        takePartitionQos(entry, rules);
-        takeLimits(entry, rules);
-        takeAccess(entry, rules);
-        partitions.add(new Partition(
-                entry, rules, nodes, entry.takeCount("prioritytier", "priority").orElse(1)));
     }
 
     private void takePartitionQos(Entry entry, JobClass.Builder rules) {
@@ -136,6 +173,17 @@ final class PartitionImport {
         entry.takeCount("defmempercpu")
                 .or(() -> ofCluster)
                 .ifPresent(mebibytes -> rules.setDefaultMemoryPerCpuBytes(mebibytes * Values.MEBIBYTE));
+        boolean hasOtherDefault = Stream.of("defmempernode", "defmempergpu")
+                .anyMatch(key -> !(entry.peek(key) + conf.peek(key)).isEmpty());
+        if (rules.getDefaultMemoryPerCpuBytes() == 0
+                && !hasOtherDefault
+                && !rules.getExclusive()
+                && conf.peek("selecttypeparameters").contains("memory")) {
+            entry.report(
+                    "defmempercpu",
+                    "UNLIMITED",
+                    "A job that states no memory gets up to 1 GiB for each CPU, not the node's. Set defaultMemoryPerCpu in the class.");
+        }
     }
 
     /** Returns the lower of two limits, where 0 means no limit. */
@@ -225,7 +273,7 @@ final class PartitionImport {
         for (Partition one : partitions) {
             one.rules.setPriority(tiers.indexOf(one.tier) * step);
             List<String> above = partitions.stream()
-                    .filter(other -> other.tier > one.tier && !Collections.disjoint(other.nodes, one.nodes))
+                    .filter(other -> other.tier > one.tier && other.overlaps(one))
                     .map(other -> other.rules.getName())
                     .toList();
             if (conf.peek("preempttype").endsWith("partition_prio")
@@ -236,20 +284,38 @@ final class PartitionImport {
         }
     }
 
+    /** Gives whole nodes where Slurm does. */
+    private void takeExclusive(Entry entry, JobClass.Builder rules) {
+        String key = entry.peek("oversubscribe").isEmpty() ? "shared" : "oversubscribe";
+        String sharing = entry.peek(key).toLowerCase(Locale.ROOT);
+        rules.setExclusive(sharing.equals("exclusive")
+                || (conf.peek("selecttype").endsWith("linear") && !sharing.matches("force(?!:1$).*")));
+        entry.takeIf(key, "no|exclusive");
+        if (entry.takeFlag("exclusiveuser") && !rules.getExclusive()) {
+            rules.setExclusive(true);
+            entry.report(
+                    "exclusiveuser",
+                    "Each job gets whole nodes, so a user's own jobs do not share one. Remove exclusive from the class if that wastes too much.");
+        }
+        if (entry.takeFlag("exclusivetopo")) {
+            rules.setExclusive(true);
+            entry.report(
+                    "exclusivetopo",
+                    "Each job gets whole nodes, but others may run in its block. Tell users to request whole blocks.");
+        }
+    }
+
     private static void reportRest(Entry entry) {
+        if (entry.peek("preemptmode").matches("(?i).*gang.*") && !entry.hasReported("preemptmode")) {
+            entry.report("preemptmode", Advice.SHARED_CORES);
+        }
         entry.take("preemptmode");
-        Stream.of("oversubscribe", "shared", "hidden", "exclusiveuser", "disablerootjobs", "reqresv", "lln")
+        Stream.of("hidden", "disablerootjobs", "reqresv", "lln", "powerdownonidle")
                 .forEach(key -> entry.takeIf(key, "no"));
-        entry.takeIf("gracetime", "0");
+        Stream.of("gracetime", "overtimelimit", "maxmempercpu", "maxmempernode", "maxcpuspernode", "maxcpuspersocket")
+                .forEach(key -> entry.takeIf(key, key.startsWith("max") ? "unlimited|infinite" : "0"));
         entry.takeIf("allocnodes", "all");
-        entry.reportRest(key -> switch (key) {
-            case "priorityjobfactor" -> "There is no priority formula; the class's priority would outrank fair share.";
-            case "tresbillingweights" ->
-                "Fair share counts a user's largest share of any resource, and imported usage as CPUs.";
-            case "oversubscribe", "shared" -> "Jobs share nodes unless they give --exclusive, and never share cores.";
-            case "defmempernode", "defmempergpu", "defcpupergpu" -> "Only a default memory for each CPU can be set.";
-            case "maxmempercpu", "maxmempernode", "maxcpuspernode" -> "A submit hook can refuse such jobs.";
-            default -> Entry.NO_COUNTERPART;
-        });
+        ClusterSettings.reportUnits(entry);
+        entry.reportRest(Advice::ofPartition);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -57,10 +58,10 @@ final class QosImport {
         return Collections.unmodifiableMap(classes);
     }
 
-    private static void takeLimits(Entry entry, JobClass.Builder qos) {
+    private void takeLimits(Entry entry, JobClass.Builder qos) {
         qos.setMaxTimeLimitMillis(entry.takeMillis("maxwall", "maxwalldurationperjob"));
-        size(TresList.take(entry, "maxtres", "maxtresperjob")).ifPresent(qos::setMaxJob);
-        size(TresList.take(entry, "mintres", "mintresperjob")).ifPresent(qos::setMinJob);
+        size(tres(entry, "maxtres", "maxtresperjob")).ifPresent(qos::setMaxJob);
+        size(tres(entry, "mintres", "mintresperjob")).ifPresent(qos::setMinJob);
         limits(entry, "grp%s", "grp%s").ifPresent(qos::setTotal);
         limits(entry, "max%spu", "max%speruser").ifPresent(qos::setPerUser);
         limits(entry, "max%spa", "max%speraccount").ifPresent(qos::setPerTenant);
@@ -78,13 +79,32 @@ final class QosImport {
         }
     }
 
+    private TresList tres(Entry entry, String... keys) {
+        if (!entry.peek("flags").toLowerCase(Locale.ROOT).contains("relative")
+                || entry.take(keys).isEmpty()) {
+            return TresList.take(entry, keys);
+        }
+        if (!entry.hasReported("flags")) {
+            entry.report(
+                    "flags",
+                    "Relative",
+                    "Its percentages become amounts of today's nodes. Change them when you add nodes.");
+        }
+        Set<String> nodes = conf.partitions().values().stream()
+                .filter(partition -> partition.peek("qos").equalsIgnoreCase(entry.peek("name")))
+                .findFirst()
+                .map(partition -> conf.members(partition).nodes())
+                .orElse(conf.featuresByNode().keySet());
+        return TresList.takeRelative(entry, conf.hardware(nodes), keys);
+    }
+
     private static Optional<JobSize> size(TresList tres) {
         return tres.isEmpty() ? Optional.empty() : Optional.of(tres.asJobSize());
     }
 
     /** Takes one set of limits from a row. {@code heading} and {@code alias} are patterns of the columns' names. */
-    private static Optional<ClassLimits> limits(Entry entry, String heading, String alias) {
-        TresList tres = TresList.take(entry, heading.formatted("tres"), alias.formatted("tres"));
+    private Optional<ClassLimits> limits(Entry entry, String heading, String alias) {
+        TresList tres = tres(entry, heading.formatted("tres"), alias.formatted("tres"));
         ClassLimits.Builder limits = ClassLimits.newBuilder().setNodes(tres.nodes());
         if (tres.amounts().getSerializedSize() > 0) {
             limits.setAmounts(tres.amounts());
@@ -157,9 +177,8 @@ final class QosImport {
             entry.takeIf("preemptmode", "cluster|off|requeue");
             entry.takeIf("usagefactor", "1(\\.0*)?");
             entry.takeList("flags").stream()
-                    .filter(flag -> !flag.equalsIgnoreCase("denyonlimit"))
-                    .forEach(flag -> entry.report(
-                            "flags", flag, "It has no counterpart; a job obeys both its partition and its QOS."));
+                    .filter(flag -> !flag.matches("(?i)denyonlimit|relative"))
+                    .forEach(flag -> entry.report("flags", flag, Advice.ofQosFlag(flag.toLowerCase(Locale.ROOT))));
             entry.reportRest(this::reason);
         }
     }
@@ -172,9 +191,7 @@ final class QosImport {
             case "priority" ->
                 "A class's priority would outrank fair share, which PriorityWeightQOS does not; set it if you want that.";
             case "preempt", "preemptmode" -> "It has no effect in Slurm either, with this PreemptType and PreemptMode.";
-            case "usagefactor" -> "All usage counts alike.";
-            case "grptresmins", "grpwall", "maxtresmins", "grptresrunmins" -> "There are no budgets of hours.";
-            default -> Entry.NO_COUNTERPART;
+            default -> Advice.ofAccounting(key);
         };
     }
 }

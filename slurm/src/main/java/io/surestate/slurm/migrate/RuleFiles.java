@@ -17,6 +17,12 @@ import java.util.TreeMap;
 
 /** Lays out objects as files that {@code ssctl apply} takes in the order of their names. Pure. */
 final class RuleFiles {
+    private static final String SETTINGS = """
+            # As in Slurm, only operators raise a priority. The cluster keeps its other settings.
+            settingsPatch:
+              tenantLimits: {maxPriority: 0}
+            """;
+
     private RuleFiles() {}
 
     /** Returns the text of each file, by name. A file has objects of one kind, and no more than one command takes. */
@@ -36,6 +42,7 @@ final class RuleFiles {
                 count = 0;
             }
         }
+        files.put(String.format(Locale.ROOT, "%02d-settings.yaml", files.size() + 1), SETTINGS);
         return files;
     }
 

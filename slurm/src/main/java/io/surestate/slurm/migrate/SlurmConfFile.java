@@ -1,14 +1,18 @@
 package io.surestate.slurm.migrate;
 
-import io.surestate.api.HostRanges;
-import io.surestate.api.Names;
+import io.surestate.api.Redaction;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
+import io.surestate.manifest.hardware.HardwareException;
+import io.surestate.manifest.hardware.HardwareFormat;
 import io.surestate.manifest.hardware.HardwareSource;
 import io.surestate.manifest.hardware.SlurmIncludes;
 import io.surestate.manifest.hardware.SlurmLine;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,11 +23,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Holds the lines of {@code slurm.conf}, sorted into settings, nodes and partitions. Not thread-safe. */
 final class SlurmConfFile {
     private static final String PARTITION = "partitionname";
+    private static final Pattern NODE_LIST = Pattern.compile("(?i)\\bnode(s|name)\\s*[=:]\\s*\\S+");
 
+    private final HardwareSource source;
     private final String file;
     private final List<Finding> findings;
     private final Map<String, Entry> settings = new LinkedHashMap<>();
@@ -33,7 +44,15 @@ final class SlurmConfFile {
     private final Map<String, String> partitionDefaults = new LinkedHashMap<>();
     private final Map<String, String> nodeDefaults = new LinkedHashMap<>();
 
+    private final List<NodeLine> nodeLines = new ArrayList<>();
+    /** These are the earlier lines of keys whose lines add up. */
+    private final List<Entry> repeated = new ArrayList<>();
+
+    /** Holds a NodeName line with its defaults, and the names that its nodes get. */
+    record NodeLine(Entry entry, List<String> nodes) {}
+
     SlurmConfFile(HardwareSource source, List<Finding> findings) {
+        this.source = source;
         this.file = source.name();
         this.findings = findings;
         for (SlurmLine line : SlurmIncludes.expand(source)) {
@@ -50,15 +69,25 @@ final class SlurmConfFile {
                 case PARTITION -> addPartition(line);
                 case "nodename" -> addNodes(line);
                 case "nodeset" -> nodeSets.put(name(line), line);
-                case "downnodes" ->
-                    entry(line, "cluster", line.values()).report("downnodes", "Cordon them with ssctl node cordon.");
+                case "downnodes" -> entry(line, "cluster", line.values()).report("downnodes", Advice.CORDON);
+                case "frontendname" ->
+                    entry(line, "cluster", line.values())
+                            .report(
+                                    "frontendname",
+                                    "Scripts run on the job's first node, so start an agent on every node.");
                 default ->
-                    line.values()
-                            .forEach((key, value) -> settings.put(key, entry(line, "cluster", Map.of(key, value))));
+                    line.values().forEach((key, value) -> addSetting(key, entry(line, "cluster", Map.of(key, value))));
             }
         }
         if (partitions.isEmpty()) {
             throw CliException.usage(file + ": no partition (expected: a slurm.conf with PartitionName lines)");
+        }
+    }
+
+    private void addSetting(String key, Entry entry) {
+        Entry earlier = settings.put(key, entry);
+        if (earlier != null && key.matches("(prolog|epilog)(slurmctld)?")) {
+            repeated.add(earlier);
         }
     }
 
@@ -70,7 +99,7 @@ final class SlurmConfFile {
         return line.source().name() + ":" + line.number();
     }
 
-    private Entry entry(SlurmLine line, String subject, Map<String, String> values) {
+    Entry entry(SlurmLine line, String subject, Map<String, String> values) {
         return new Entry(place(line), subject, values, findings);
     }
 
@@ -93,58 +122,111 @@ final class SlurmConfFile {
     private void addNodes(SlurmLine line) {
         withDefaults(line, nodeDefaults).ifPresent(values -> {
             Entry entry = entry(line, "nodes", values);
-            String key = values.containsKey("feature") ? "feature" : "features";
-            Set<String> features = Set.copyOf(Values.list(entry.peek(key)));
+            Set<String> features =
+                    Set.copyOf(Values.list(entry.take("features", "feature").orElse("")));
+            nodeLines.add(new NodeLine(entry, hosts(place(line) + ": NodeName", name(line))));
             hosts(place(line) + ": NodeName", name(line)).forEach(node -> featuresByNode.put(node, features));
             if (featuresByNode.size() > NodeLimits.NODES_MAX) {
                 throw Values.bad(
                         place(line) + ": NodeName", name(line), "at most " + NodeLimits.NODES_MAX + " nodes in all");
             }
-            entry.reportAsUnneeded("nodename", "Each agent finds its node's hardware.");
-            if (name(line).contains("_")) {
-                entry.report(
-                        "nodename", "A node's name has no underscore; give its agent a nodeName with - in its place.");
-            }
-            if (!features.isEmpty()) {
-                entry.report(
-                        key,
-                        "Set them as labels in the configuration of the agents on " + Names.shown(name(line)) + ".");
-            }
-            if (Values.list(entry.peek("gres")).stream().anyMatch(gres -> !gres.matches("gpu(:.*)?"))) {
-                entry.report("gres", "Agents find GPUs; declare the others as consumables in their configuration.");
-            }
-            if (!entry.peek("weight").isEmpty()) {
-                entry.report("weight", "Placement chooses nodes by fit and topology.");
-            }
         });
     }
 
-    private static List<String> hosts(String field, String list) {
+    static List<String> hosts(String field, String list) {
         return SlurmOptions.expandHosts(field, list.toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
+    /**
+     * Holds the nodes of a partition.
+     *
+     * @param features are those of its node sets, which also select nodes that no line names
+     */
+    record Members(Set<String> nodes, Set<String> features, boolean all) {}
+
     /** Returns the nodes of a partition, where a name may stand for a node set. */
-    Set<String> takeNodes(Entry partition) {
+    Members members(Entry partition) {
         Set<String> nodes = new LinkedHashSet<>();
+        Set<String> features = new TreeSet<>();
         Map<String, SlurmLine> sets = new HashMap<>();
         nodeSets.forEach((name, line) -> sets.put(name.toLowerCase(Locale.ROOT).replace('_', '-'), line));
-        for (String name :
-                hosts(partition.field("nodes"), partition.take("nodes").orElse(""))) {
+        for (String name : hosts(partition.field("nodes"), partition.peek("nodes"))) {
             SlurmLine set = sets.get(name);
-            if (set != null) {
-                nodes.addAll(hosts(place(set) + ": Nodes", set.values().getOrDefault("nodes", "")));
-                nodes.addAll(withFeature(set.values().getOrDefault("feature", "")));
+            if (set == null) {
+                nodes.add(name);
             } else {
-                nodes.addAll(name.equals("all") ? featuresByNode.keySet() : List.of(name));
+                nodes.addAll(hosts(place(set) + ": Nodes", set.values().getOrDefault("nodes", "")));
+                Values.list(set.values().getOrDefault("feature", "")).forEach(feature -> {
+                    features.add(feature);
+                    nodes.addAll(withFeature(feature));
+                });
             }
         }
-        List<String> undefined =
-                nodes.stream().filter(node -> !featuresByNode.containsKey(node)).toList();
-        if (!undefined.isEmpty()) {
-            partition.report(
-                    "nodes", HostRanges.of(undefined), "They are carried over, but no NodeName line has them.");
+        boolean all = nodes.remove("all");
+        if (all) {
+            nodes.addAll(featuresByNode.keySet());
         }
-        return nodes;
+        return new Members(nodes, features, all);
+    }
+
+    /** Returns whether nodes may register that no line names. */
+    boolean hasDynamicNodes() {
+        return featuresByNode.isEmpty() || !peek("maxnodecount").isEmpty();
+    }
+
+    /** Returns the features of each node that a line names. */
+    Map<String, Set<String>> featuresByNode() {
+        return Collections.unmodifiableMap(featuresByNode);
+    }
+
+    List<NodeLine> nodeLines() {
+        return List.copyOf(nodeLines);
+    }
+
+    /** Returns the hardware of these nodes, or nothing if their lines do not tell it. */
+    List<NodeSpec> hardware(Set<String> nodes) {
+        try {
+            List<NodeSpec> found = nodesIn(source).stream()
+                    .filter(node -> nodes.contains(node.getName()))
+                    .map(Node::getSpec)
+                    .toList();
+            return found.size() == nodes.size() ? found : List.of();
+        } catch (HardwareException unreadable) {
+            return List.of();
+        }
+    }
+
+    /** Reads the nodes of a file as {@code ssctl topology import} does, under the names that they get here. */
+    static List<Node> nodesIn(HardwareSource file) {
+        String text = NODE_LIST
+                .matcher(file.text())
+                .replaceAll(list -> Matcher.quoteReplacement(list.group().replace('_', '-')));
+        return HardwareFormat.SLURM
+                .read(new HardwareSource(file.name(), text, file.model(), file.includes()))
+                .nodes();
+    }
+
+    /** Passes on a file that lies beside this one, if there is one. A fault in it becomes a finding. */
+    void readBeside(String name, Consumer<HardwareSource> reader) {
+        try {
+            source.includes().open(name).ifPresent(reader);
+        } catch (HardwareException | CliException unreadable) {
+            entry(file, "cluster")
+                    .report(
+                            "file",
+                            name,
+                            "It is not read. Correct it and import again: "
+                                    + Redaction.of(String.valueOf(unreadable.getMessage())));
+        }
+    }
+
+    String file() {
+        return file;
+    }
+
+    /** Returns an entry for findings that belong to no line. */
+    Entry entry(String place, String subject) {
+        return new Entry(place, subject, Map.of(), findings);
     }
 
     private List<String> withFeature(String feature) {
@@ -183,6 +265,6 @@ final class SlurmConfFile {
     }
 
     Collection<Entry> settings() {
-        return List.copyOf(settings.values());
+        return Stream.concat(repeated.stream(), settings.values().stream()).toList();
     }
 }

@@ -17,12 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +48,8 @@ public final class SlurmImport implements Callable<Integer> {
             names = "--conf",
             paramLabel = "FILE",
             required = true,
-            description = "slurm.conf; its Include lines are followed.")
+            description =
+                    "slurm.conf; its Include lines are followed, and gres.conf and topology.conf beside it are read.")
     private String conf = "";
 
     @Option(names = "--accounts", paramLabel = "FILE", description = "What sacctmgr dump CLUSTER file=FILE writes.")
@@ -84,7 +84,8 @@ public final class SlurmImport implements Callable<Integer> {
                 .convert(
                         context.time().instant().truncatedTo(ChronoUnit.SECONDS).toEpochMilli());
         SortedMap<String, String> files = RuleFiles.of(site.resources());
-        files.put(REPORT, report(site.findings(), true) + "\n" + report(site.findings(), false));
+        files.put(REPORT, FindingList.full(site.findings()));
+        files.putAll(site.agentFiles());
         write(files);
         new Printer(context.out(), output.format())
                 .many(
@@ -92,7 +93,7 @@ public final class SlurmImport implements Callable<Integer> {
                         site.findings().stream()
                                 .map(one -> new Resource(one.place(), (writer, json) -> fields(one, json)))
                                 .toList(),
-                        () -> report(site.findings(), true) + "\n" + summary(site));
+                        () -> FindingList.brief(site.findings()) + "\n" + summary(site));
         return ExitCode.DONE;
     }
 
@@ -112,7 +113,9 @@ public final class SlurmImport implements Callable<Integer> {
                 throw Values.bad("--into", into, "a new or empty directory");
             }
             for (Map.Entry<String, String> file : files.entrySet()) {
-                Files.writeString(directory.resolve(file.getKey()), file.getValue());
+                Path target = directory.resolve(file.getKey());
+                Files.createDirectories(Objects.requireNonNullElse(target.getParent(), directory));
+                Files.writeString(target, file.getValue());
             }
         } catch (IOException failed) {
             throw Values.bad(
@@ -120,19 +123,6 @@ public final class SlurmImport implements Callable<Integer> {
                     into,
                     "a directory that you can write to; " + failed.getClass().getSimpleName());
         }
-    }
-
-    private static String report(List<Finding> findings, boolean affectingJobs) {
-        return findings.stream()
-                .filter(one -> one.affectsJobs() == affectingJobs)
-                .map(one -> plain(one.place() + ": " + one.subject() + ": " + one.setting()) + "\n    "
-                        + plain(one.reason()) + "\n")
-                .collect(Collectors.joining(
-                        "", affectingJobs ? "Not carried over, or not exactly:\n" : "Not needed:\n", ""));
-    }
-
-    private static String plain(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
     }
 
     private String summary(SlurmSite.Converted site) {
@@ -143,7 +133,11 @@ public final class SlurmImport implements Callable<Integer> {
         boolean atOnce = site.resources().size() <= ApiLimits.RESOURCES_PER_REQUEST_MAX;
         return "Job classes: " + classes + ". Tenants: " + tenants + ".\n"
                 + (accounts.isEmpty() ? "Without --accounts nobody is in a tenant; see operate/login-host.md.\n" : "")
-                + Path.of(into, REPORT) + " has this list, and the lines that only Slurm's daemons need.\n"
+                + Path.of(into, REPORT) + " has this list in full, and the lines that only Slurm's daemons need.\n"
+                + (site.agentFiles().isEmpty()
+                        ? ""
+                        : "Append " + Path.of(into, NodeImport.DIRECTORY, "NODE.yaml")
+                                + " to the configuration of that node's agent, for its labels and domains.\n")
                 + (atOnce
                         ? "Apply the rules with: ssctl apply -f " + into
                         : "Give each file in " + into + " to ssctl apply, in order.")

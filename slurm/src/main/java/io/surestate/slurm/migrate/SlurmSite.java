@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Holds the files of a Slurm site. Pure.
@@ -26,8 +27,9 @@ record SlurmSite(
      * Holds the converted objects, and the findings about what was not carried over.
      *
      * @param resources are ordered so that each follows those that it needs
+     * @param agentFiles has keys for the configuration of each node's agent, by the file's path
      */
-    record Converted(List<ConfigResource> resources, List<Finding> findings) {}
+    record Converted(List<ConfigResource> resources, SortedMap<String, String> agentFiles, List<Finding> findings) {}
 
     Converted convert(long nowMillis) {
         List<Finding> findings = new ArrayList<>();
@@ -65,7 +67,26 @@ record SlurmSite(
                             ConfigResource.newBuilder().setUser(one).build()));
             tenants.reportRest();
         });
+        SortedMap<String, String> agentFiles = new NodeImport(conf).files();
         ClusterSettings.reportRest(conf);
-        return new Converted(resources, findings);
+        if (conf.peek("accountingstoragetype").endsWith("slurmdbd")) {
+            reportDatabase(conf.entry(conf.file(), "cluster"));
+        }
+        return new Converted(resources, agentFiles, findings);
+    }
+
+    /** Lists what Slurm keeps outside the files that were given. */
+    private void reportDatabase(Entry cluster) {
+        if (accounts.isEmpty() || qosTable.isEmpty()) {
+            cluster.report(
+                    accounts.isEmpty() ? "--accounts" : "--qos",
+                    "missing",
+                    "The limits in Slurm's database are not read. Import again with --accounts and --qos.");
+        }
+        cluster.report(
+                "resources",
+                "...",
+                "The files lack reservations and remote licenses. If scontrol show reservation or sacctmgr show resource lists any,"
+                        + " use ssctl reservation create or ssctl consumables set.");
     }
 }

@@ -96,7 +96,7 @@ record TenantImport(SlurmConfFile conf, Association root, Map<String, List<PastU
 
     void reportRest() {
         root.subtree().map(one -> one.entry).forEach(entry -> {
-            entry.take("description", "organization", "defaultaccount");
+            entry.take("description", "organization", "comment", "classification", "defaultaccount");
             entry.takeIf("fairshare", "1");
             entry.takeIf("adminlevel", "none");
             entry.reportRest(this::reason);
@@ -104,18 +104,8 @@ record TenantImport(SlurmConfFile conf, Association root, Map<String, List<PastU
     }
 
     private String reason(String key) {
-        if (key.matches("(max|grp).*")) {
-            return conf.enforces("limits")
-                    ? "An association has no such limit; set perUser, perTenant or maxJob in a class."
-                    : QosImport.NOT_ENFORCED;
-        }
-        return switch (key) {
-            case "fairshare" -> "The users of a tenant have equal shares.";
-            case "partition" ->
-                "The user may use every partition that is open to the account; see allow and deny of a class.";
-            case "adminlevel" -> "Name the user among the operators of the access object; see operate/login-host.md.";
-            case "qos", "defaultqos" -> "Give the table of QOS with --qos.";
-            default -> Entry.NO_COUNTERPART;
-        };
+        return key.matches("(max|grp).*") && !conf.enforces("limits")
+                ? QosImport.NOT_ENFORCED
+                : Advice.ofAccounting(key);
     }
 }

@@ -10,6 +10,7 @@ import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.CertifiedKey;
 import io.surestate.tls.LoginToken;
 import io.surestate.tls.TlsFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -111,10 +112,11 @@ class ImportedSiteTest {
         try (RealSlurm slurm = new RealSlurm(site, CONF, RULES);
                 SecuredCluster cluster = new SecuredCluster(own, ClusterLayout.Timing.ofLease(Duration.ofMinutes(5)))) {
             slurm.succeed("sacctmgr dump site file=dump && sacctmgr -P show qos >qos && sshare -a -P >shares");
-            String findings = admin(
+            admin(
                     cluster,
                     "import slurm --conf @/slurm.conf --accounts @/dump --qos @/qos --shares @/shares --into @/site"
                             .replace("@", site.toString()));
+            String findings = Files.readString(site.resolve("site/not-imported.txt"));
             admin(cluster, "apply -f " + site.resolve("site"));
             try (IdleNodes nodes = new IdleNodes(cluster, 4)) {
                 await().atMost(SecuredCluster.PATIENCE)
