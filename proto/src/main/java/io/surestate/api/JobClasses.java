@@ -6,10 +6,12 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.StatedExtent;
 import io.surestate.api.v1.TaskGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What servers, the scheduler and clients all need to know of job classes. Apply calls this. Pure. */
 public final class JobClasses {
@@ -107,14 +109,59 @@ public final class JobClasses {
         return group.getJobClass().isEmpty() || node.getJobClassesList().contains(group.getJobClass());
     }
 
-    /** The job with this partition and QOS; empty = none. */
-    public static Job assign(Job job, String partition, String qos) {
+    /** Returns the job with this partition and QOS, each of which may be empty, and with whole nodes if one of them is exclusive. */
+    public static Job assign(Job job, String partition, String qos, Map<String, JobClass> classes) {
+        boolean exclusive =
+                Stream.of(partition, qos).map(classes::get).anyMatch(one -> one != null && one.getExclusive());
         Job.Builder classed = job.toBuilder();
         for (TaskGroup.Builder group :
                 classed.getSpecBuilder().setJobClass(partition).setQos(qos).getGroupsBuilderList()) {
             setVariables(group.setJobClass(partition), qos);
+            setExtent(group, exclusive);
         }
         return classed.build();
+    }
+
+    /** Returns the job in each further partition that it names, and that still exists and allows its time limit. */
+    public static List<Job> alternatives(Job job, Map<String, JobClass> classes) {
+        JobSpec spec = job.getSpec();
+        long millis = spec.getTimeLimitMillis() == 0 ? Long.MAX_VALUE : spec.getTimeLimitMillis();
+        return spec.getClassChoicesList().stream()
+                .filter(name -> !name.equals(spec.getJobClass()))
+                .flatMap(name -> Stream.ofNullable(classes.get(name)))
+                .filter(one -> !one.getQos()
+                        && !isClosed(one)
+                        && (one.getMaxTimeLimitMillis() == 0 || millis <= one.getMaxTimeLimitMillis()))
+                .map(one -> assign(job, one.getName(), spec.getQos(), classes))
+                .toList();
+    }
+
+    /** Returns the partitions that a job names, as it would state them. */
+    public static String named(JobSpec spec) {
+        return spec.getClassChoicesCount() == 0 ? spec.getJobClass() : String.join(",", spec.getClassChoicesList());
+    }
+
+    /** Gives the group back what it stated before an exclusive class replaced that. */
+    public static TaskGroup.Builder asStated(TaskGroup.Builder group) {
+        if (group.hasStatedExtent()) {
+            StatedExtent stated = group.getStatedExtent();
+            group.clearStatedExtent().setExclusive(stated.getExclusive()).setAllDevices(stated.getAllDevices());
+            group.getResourcesBuilder().setNumaAligned(stated.getNumaAligned());
+        }
+        return group;
+    }
+
+    /** A group that needs linked devices gets only those that it requests. */
+    private static void setExtent(TaskGroup.Builder group, boolean exclusive) {
+        asStated(group);
+        if (exclusive) {
+            group.getStatedExtentBuilder()
+                    .setExclusive(group.getExclusive())
+                    .setAllDevices(group.getAllDevices())
+                    .setNumaAligned(group.getResources().getNumaAligned());
+            group.setExclusive(true).setAllDevices(group.getResources().getDeviceLinkBitsPerSecond() == 0);
+            group.getResourcesBuilder().clearNumaAligned();
+        }
     }
 
     /** Slurm's commands set the variable of the partition, but cannot know which classes their job gets. */

@@ -3,6 +3,7 @@ package io.surestate.scheduler;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.filter.FailedNodesFilter;
+import io.surestate.scheduler.filter.OversizedNodesFilter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,13 +15,22 @@ import java.util.TreeSet;
  *
  * @param excluded nodes that it never uses
  * @param disfavored nodes that it uses only if it does not fit without them, with the worst one last
+ * @param oversized nodes that it never uses, because it would get more than its limits allow
  */
-public record AvoidedNodes(Set<String> excluded, List<String> disfavored) {
+public record AvoidedNodes(Set<String> excluded, List<String> disfavored, Set<String> oversized) {
     public static final AvoidedNodes NONE = new AvoidedNodes(Set.of(), List.of());
 
     public AvoidedNodes {
         excluded = Collections.unmodifiableSet(new TreeSet<>(excluded));
         disfavored = List.copyOf(disfavored);
+    }
+
+    public AvoidedNodes(Set<String> excluded, List<String> disfavored) {
+        this(excluded, disfavored, Set.of());
+    }
+
+    public AvoidedNodes withOversized(Set<String> nodes) {
+        return nodes.isEmpty() ? this : new AvoidedNodes(excluded, disfavored, nodes);
     }
 
     /** Disfavors the nodes on which the job has failed. */
@@ -35,7 +45,8 @@ public record AvoidedNodes(Set<String> excluded, List<String> disfavored) {
     }
 
     NodeScope allowed(NodeScope scope) {
-        return excluded.isEmpty() ? scope : scope.with(new FailedNodesFilter(excluded));
+        NodeScope small = oversized.isEmpty() ? scope : scope.with(new OversizedNodesFilter(oversized));
+        return excluded.isEmpty() ? small : small.with(new FailedNodesFilter(excluded));
     }
 
     /** Returns the scopes to try first: without all disfavored nodes, then without the worse half, and so on. */

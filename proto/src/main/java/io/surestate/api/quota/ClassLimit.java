@@ -20,7 +20,7 @@ public record ClassLimit(JobClasses.Scope scope, String holder, Map<String, Long
 
     public static final String JOBS = "#jobs";
 
-    private static final long WHOLE_MILLI = 1_000;
+    public static final long WHOLE_MILLI = 1_000;
 
     /** Returns what the limits bound. */
     public static Map<String, Long> max(ClassLimits limits) {
@@ -43,6 +43,10 @@ public record ClassLimit(JobClasses.Scope scope, String holder, Map<String, Long
     /** Returns the amounts together with the numbers of tasks and jobs that hold them. */
     public static Quantities counted(Quantities amounts, long tasks, long jobs) {
         return amounts.plus(Quantities.of(NODES, tasks * WHOLE_MILLI)).plus(Quantities.of(JOBS, jobs * WHOLE_MILLI));
+    }
+
+    public static Quantities withoutNodes(Quantities counted) {
+        return counted.minus(Quantities.of(NODES, counted.clamped(NODES)));
     }
 
     public static boolean isCount(String resource) {

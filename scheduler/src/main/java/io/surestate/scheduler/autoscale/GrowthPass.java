@@ -8,8 +8,10 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
+import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
@@ -24,6 +26,7 @@ import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.jobclass.ClassRules;
+import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -184,7 +187,8 @@ final class GrowthPass {
                             state.job(held.getTask().getJobUid())
                                     .map(job -> rules.accounts(job.job()))
                                     .orElse(QuotaAccounts.of(held.getTenant())),
-                            meter.of(held.getClaim(), entry.node().getSpec()),
+                            new TenantUsage.Held(
+                                    meter.of(held.getClaim(), entry.node().getSpec()), List.of(held.getNode())),
                             1,
                             running.add(held.getTask().getJobUid()) ? 1 : 0));
         }
@@ -192,9 +196,7 @@ final class GrowthPass {
 
     private void place(Job job, Set<String> excluded) {
         QuotaAccounts accounts = rules.accounts(job);
-        int tasks =
-                job.getSpec().getGroupsList().stream().mapToInt(GroupSize::min).sum();
-        if (quota.violation(accounts, accounts.counted(JobFacts.request(state, meter, job.getSpec()), tasks, 1))
+        if (quota.violation(accounts, accounts.counted(JobFacts.request(state, meter, job.getSpec()), 0, 1))
                 .isPresent()) {
             return;
         }
@@ -245,7 +247,14 @@ final class GrowthPass {
     }
 
     private PendingGang gang(Job job) {
-        return new PendingGang(job.getUid(), 1, 1, state.accelerators().alternatives(job.getSpec()), List.of(), true);
+        return new PendingGang(
+                job.getUid(),
+                1,
+                1,
+                state.accelerators().alternatives(job.getSpec()),
+                List.of(),
+                true,
+                AvoidedNodes.NONE.withOversized(JobGrant.of(state, job).oversized()));
     }
 
     private Optional<GangPlacement> search(Job job, Restrictions restrictions) {
@@ -265,7 +274,7 @@ final class GrowthPass {
 
     private Optional<GangPlacement> take(Job job, PendingGang gang, NodeScope scope) {
         Optional<GangPlacement> found = scheduler.take(gang, scope);
-        if (found.isEmpty() || state.policy().tenants().isEmpty()) {
+        if (found.isEmpty() || (state.policy().tenants().isEmpty() && !rules.hasAccounts())) {
             return found;
         }
         Quantities taken = found.get().getPlacementsList().stream()
@@ -276,12 +285,14 @@ final class GrowthPass {
                                 .getSpec()))
                 .reduce(Quantities.ZERO, Quantities::plus);
         QuotaAccounts accounts = rules.accounts(job);
-        int tasks = found.get().getPlacementsCount();
-        if (quota.violation(accounts, accounts.counted(taken, tasks, 1)).isPresent()) {
+        TenantUsage.Held held = new TenantUsage.Held(
+                taken,
+                found.get().getPlacementsList().stream().map(Placement::getNode).toList());
+        if (quota.violation(accounts, held, 1).isPresent()) {
             scheduler.undo();
             return Optional.empty();
         }
-        quota.add(accounts, taken, tasks, 1);
+        quota.add(accounts, held, 1, 1);
         return found;
     }
 }

@@ -10,6 +10,8 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;
@@ -42,6 +44,8 @@ final class BackfillPlanner {
     private final DefaultScheduler usable = DefaultScheduler.probing();
     private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
     private long usableShownAtInventory = -1;
+    private long stayingAtRelease = -1;
+    private TenantUsage ofServices = new TenantUsage(new TenantTree(List.of()));
 
     /** Allocations that end by a timestamp. */
     record End(long time, Supplier<List<Allocation>> allocations) {}
@@ -93,7 +97,9 @@ final class BackfillPlanner {
         Set<String> others = nodes(
                 openEnded,
                 PlacementViews.emptied(state, state.consumables().capacity()),
-                job.gang(tracker).smallest().avoiding(new AvoidedNodes(suspects, List.of())),
+                job.gang(tracker)
+                        .smallest()
+                        .avoiding(new AvoidedNodes(suspects, List.of(), requests.oversized(tracker))),
                 NodeScope.outside(closedTo(job, now)));
         requests.excludedAtInventory = tracker.inventoryChangeCount();
         requests.excluded = others.isEmpty() ? Set.of() : suspects;
@@ -232,6 +238,21 @@ final class BackfillPlanner {
                 .filter(allocation -> !PlacementViews.ends(tracker.state(), allocation))
                 .forEach(allocation -> staying.add(allocation.getTenant(), tracker.measure(allocation)));
         return staying.violation(tenant, request).isEmpty();
+    }
+
+    /** Returns whether the limits of the job's classes suffice once all allocations that will ever end have ended. */
+    boolean limitsWillSuffice(QuotaAccounts accounts, Quantities request) {
+        if (stayingAtRelease != tracker.releaseCount()) {
+            stayingAtRelease = tracker.releaseCount();
+            ofServices = new TenantUsage(tracker.tree());
+            ClusterState state = tracker.state();
+            tracker.allocations()
+                    .filter(allocation -> allocation.hasTask() && !PlacementViews.ends(state, allocation))
+                    .forEach(allocation -> state.job(allocation.getTask().getJobUid())
+                            .ifPresent(service -> ofServices.add(
+                                    tracker.rules().accounts(service.job()), tracker.held(List.of(allocation)), 1, 0)));
+        }
+        return ofServices.classViolation(accounts, request).isEmpty();
     }
 
     static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {

@@ -238,7 +238,7 @@ public final class ClusterQueue {
 
     /** Returns the number of queued jobs. */
     public int size() {
-        return pending.queue().size();
+        return pending.size();
     }
 
     /** Returns when {@link #plan} next has work if nothing changes, or {@link Long#MAX_VALUE} if it never has. */
@@ -329,8 +329,11 @@ public final class ClusterQueue {
     }
 
     private List<GangPlacement> dequeue(List<PlannedGang> started) {
-        started.forEach(gang -> pending.remove(gang.placement().getJobUid()));
-        return started.stream().map(PlannedGang::withPrediction).toList();
+        List<GangPlacement> gangs = started.stream()
+                .map(gang -> gang.completed(pending.of(gang.job())))
+                .toList();
+        gangs.forEach(gang -> pending.remove(gang.getJobUid()));
+        return gangs;
     }
 
     /**

@@ -21,7 +21,7 @@ import java.util.Set;
 final class EmptyCluster {
     private static final int ANSWERS_MAX = 1_024;
 
-    private record Request(List<JobSpec> variants, Set<String> excluded) {}
+    private record Request(List<JobSpec> variants, Set<String> excluded, Set<String> oversized) {}
 
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
@@ -41,7 +41,11 @@ final class EmptyCluster {
             answers.clear();
         }
         return answers.computeIfAbsent(
-                new Request(gang.variants(), gang.avoided().excluded()), unknown -> probe(gang, NodeScope.ALL));
+                new Request(
+                        gang.variants(),
+                        gang.avoided().excluded(),
+                        gang.avoided().oversized()),
+                unknown -> probe(gang, NodeScope.ALL));
     }
 
     boolean probe(PendingGang gang, NodeScope scope) {

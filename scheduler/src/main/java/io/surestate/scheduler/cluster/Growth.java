@@ -13,6 +13,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -82,7 +83,7 @@ final class Growth {
                     .place(gang(state, entry), accounts, usage, tracker.imex().narrowForGrowth(state, entry, scope))
                     .placement()
                     .ifPresent(placement -> {
-                        usage.add(accounts, tracker.measure(placement), placement.getPlacementsCount(), 0);
+                        usage.add(accounts, tracker.held(placement), 1, 0);
                         grown.add(placement);
                     });
         }
@@ -159,6 +160,7 @@ final class Growth {
                 state.accelerators().alternatives(job.getSpec()),
                 joined,
                 true,
-                AvoidedNodes.of(job, SuspectNodes.forGrowth(job)));
+                AvoidedNodes.of(job, SuspectNodes.forGrowth(job))
+                        .withOversized(JobGrant.of(state, job).oversized()));
     }
 }

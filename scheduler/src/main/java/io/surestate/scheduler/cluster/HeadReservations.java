@@ -1,7 +1,9 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
@@ -115,6 +117,17 @@ final class HeadReservations {
         return possible;
     }
 
+    /** Decides whether later jobs must leave this one its part of its class limits. If it is too early, it records when to try again. */
+    boolean mayReserveLimits(PendingJobs.Entry job, long now) {
+        if (!hasWaitedLong(job, now)) {
+            wakeAt = Math.min(wakeAt, longAt(job));
+            return false;
+        }
+        return planner.probeUsableHardware(job)
+                && planner.limitsWillSuffice(
+                        job.accounts(), job.requests().grant(tracker).least());
+    }
+
     private Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
         boolean noEnds = expiries.all().isEmpty()
@@ -218,8 +231,13 @@ final class HeadReservations {
         return longAt(job) <= now;
     }
 
+    /** A job that is overdue has waited long, whatever the other setting says. */
     private long longAt(PendingJobs.Entry job) {
+        ClusterMeta meta = tracker.state().meta();
+        long overdue = meta.getQueueSettings().getStarvationLimitMillis();
         return job.job().getCreatedMillis()
-                + tracker.state().meta().getSettings().getKeepRoomAfterMillis();
+                + Math.min(
+                        meta.getSettings().getKeepRoomAfterMillis(),
+                        overdue == 0 ? SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT : overdue);
     }
 }

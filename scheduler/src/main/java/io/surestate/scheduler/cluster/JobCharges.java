@@ -5,6 +5,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -44,7 +45,11 @@ final class JobCharges {
         boolean first = charged.allocations == 0;
         charged.allocations += sign;
         boolean last = charged.allocations == 0;
-        usage.add(charged.accounts, amounts.times(sign), sign, first || last ? sign : 0);
+        usage.add(
+                charged.accounts,
+                new TenantUsage.Held(amounts, List.of(allocation.getNode())),
+                sign,
+                first || last ? sign : 0);
         if (last) {
             byJob.remove(uid);
         }

@@ -45,6 +45,10 @@ public final class JobFacts {
         return job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT);
     }
 
+    static boolean isExclusive(JobSpec spec) {
+        return spec.getGroupsList().stream().anyMatch(TaskGroup::getExclusive);
+    }
+
     /** Returns the job's time limit, or {@link QueuedJob#UNLIMITED} if it has none. */
     public static long limit(Job job) {
         return job.getSpec().getTimeLimitMillis() == 0

@@ -1,13 +1,15 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.GroupSize;
+import io.surestate.api.quota.ClassLimit;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.Optional;
 
 /**
  * The queued jobs with equal requests that count towards the same accounts. A class limit holds them back alike, without
- * dividing their {@link RequestClass} by user. Not thread-safe, except {@link #violation}.
+ * dividing their {@link RequestClass} by user. Not thread-safe, except {@link #failure} and {@link #violation}.
  */
 final class LimitedRequest {
     record Key(RequestClass requests, QuotaAccounts accounts) {}
@@ -16,49 +18,74 @@ final class LimitedRequest {
     /** Counts its jobs. */
     int jobs;
 
-    private volatile Optional<TenantUsage.Violation> violation = Optional.empty();
+    /** Records when no victims would have freed the limit that holds its jobs back. */
+    long noVictimsAtRelease = -1;
+
+    private volatile Optional<RequestClass.Failure> failure = Optional.empty();
     private long violatedAtRelease = -1;
+
+    /** Identifies what was reserved for other jobs under its limits when one was exceeded, and is 0 if nothing was. */
+    private long violatedBehind;
+
     private Optional<TenantUsage> passedIn = Optional.empty();
     private int passedAtStarts;
+    private long passedBehind;
 
     LimitedRequest(Key key) {
         this.key = key;
     }
 
-    /** Returns the limit that held these jobs back when they were last tried. */
+    /** Returns why a limit held these jobs back when they were last tried. */
+    Optional<RequestClass.Failure> failure() {
+        return failure;
+    }
+
     Optional<TenantUsage.Violation> violation() {
-        return violation;
+        return failure.flatMap(RequestClass.Failure::violation);
     }
 
     /**
-     * Returns whether a class limit holds these jobs back. One that did goes on doing so until something is released.
+     * Returns whether a class limit holds these jobs back. One that did goes on doing so until something is released, or is no longer reserved.
      *
      * @param usage that of the present pass
      * @param starts the jobs that this pass has placed
+     * @param behind identifies what the pass has reserved under their limits
      */
     @SuppressWarnings("ReferenceEquality") // Each pass has an overlay of its own.
-    boolean isHeldBack(UsageTracker tracker, TenantUsage usage, int starts) {
+    boolean isHeldBack(UsageTracker tracker, TenantUsage usage, int starts, long behind) {
         QuotaAccounts accounts = key.accounts();
-        if (accounts.limits().isEmpty() || violatedAtRelease == tracker.releaseCount()) {
-            return !accounts.limits().isEmpty();
-        }
-        if (passedAtStarts == starts && passedIn.orElse(null) == usage) {
+        if (accounts.limits().isEmpty()) {
             return false;
         }
-        int tasks = key.requests().key.needs().getGroupsList().stream()
-                .mapToInt(GroupSize::min)
-                .sum();
-        violation =
-                usage.classViolation(accounts, accounts.counted(key.requests().request(tracker), tasks, 1));
-        violation.ifPresent(exceeded -> holdBack(exceeded, tracker));
-        passedIn = Optional.of(usage).filter(any -> violation.isEmpty());
+        if (violatedAtRelease == tracker.releaseCount() && (violatedBehind == 0 || violatedBehind == behind)) {
+            return true;
+        }
+        if (passedAtStarts == starts && passedBehind == behind && passedIn.orElse(null) == usage) {
+            return false;
+        }
+        Quantities least = key.requests().grant(tracker).least();
+        failure = Optional.empty();
+        violatedAtRelease = -1;
+        // Tasks that may share their nodes count them only once they are placed.
+        boolean ownNodes = key.requests().key.needs().getGroupsList().stream().allMatch(TaskGroup::getExclusive);
+        usage.classViolation(accounts, ownNodes ? least : ClassLimit.withoutNodes(least))
+                .ifPresent(exceeded -> holdBack(exceeded, tracker, behind));
+        passedIn = Optional.of(usage).filter(any -> failure.isEmpty());
         passedAtStarts = starts;
-        return violation.isPresent();
+        passedBehind = behind;
+        return failure.isPresent();
     }
 
     /** Records a violation, which may have shown only in a placement. */
-    void holdBack(TenantUsage.Violation exceeded, UsageTracker tracker) {
-        violation = Optional.of(exceeded);
+    void holdBack(TenantUsage.Violation exceeded, UsageTracker tracker, long behind) {
+        boolean byRunningJobs = behind == 0
+                || tracker.usage().account(exceeded.holder()).clamped(exceeded.resource()) == exceeded.used();
+        failure = Optional.of(new RequestClass.Failure(
+                exceeded.describe() + (byRunningJobs ? "" : ", counting jobs ahead of it"),
+                exceeded.waitReason(),
+                Optional.of(exceeded),
+                false));
         violatedAtRelease = tracker.releaseCount();
+        violatedBehind = behind;
     }
 }

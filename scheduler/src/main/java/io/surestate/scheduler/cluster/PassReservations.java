@@ -1,14 +1,20 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.JobClasses;
+import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Reserves nodes and quota for the jobs that are blocked in one {@link SchedulingPass}. Single use. */
 final class PassReservations {
@@ -17,6 +23,9 @@ final class PassReservations {
     private final TenantUsage quota;
     private final long now;
     private final Set<String> tenantsWithReservedQuota = new LinkedHashSet<>();
+
+    /** This identifies, by the holder of a class limit, the job for which a part of it is reserved. */
+    private final Map<String, Long> reservedLimits = new LinkedHashMap<>();
 
     private Optional<BackfillReservation> head = Optional.empty();
     private Optional<RequestClass.Failure> headFailure = Optional.empty();
@@ -51,7 +60,47 @@ final class PassReservations {
 
     /** Returns whether neither nodes nor quota are reserved. If any are, the order of the queue decides who starts. */
     boolean isEmpty() {
-        return head.isEmpty() && tenantsWithReservedQuota.isEmpty();
+        return head.isEmpty() && tenantsWithReservedQuota.isEmpty() && reservedLimits.isEmpty();
+    }
+
+    /** Returns a number that identifies the jobs for which these class limits are reserved, or 0 if there are none. */
+    long limitKey(QuotaAccounts accounts) {
+        long key = 0;
+        for (ClassLimit limit : accounts.limits()) {
+            key = 31 * key + reservedLimits.getOrDefault(limit.holder(), 0L);
+        }
+        return key;
+    }
+
+    /**
+     * Reserves a job's part of the class limit that it exceeds, once it has waited long, so that smaller jobs do not keep the limit full.
+     * Of the limits that it shares with other users, it reserves only those that it exceeds.
+     */
+    void overLimit(PendingJobs.Entry entry, TenantUsage.Violation violation) {
+        if (!reservedLimits.containsKey(violation.holder())
+                && !violation.resource().equals(ClassLimit.JOBS)
+                && heads.mayReserveLimits(entry, now)) {
+            Quantities request = withViolated(entry.requests().grant(tracker).least(), violation);
+            reserveLimits(
+                    entry,
+                    request,
+                    limit -> limit.scope() == JobClasses.Scope.USER
+                            || quota.violation(entry.accounts(), limit, request).isPresent());
+        }
+    }
+
+    private void reserveLimits(PendingJobs.Entry entry, Quantities request, Predicate<ClassLimit> wanted) {
+        for (ClassLimit limit : entry.accounts().limits()) {
+            if (wanted.test(limit) && reservedLimits.putIfAbsent(limit.holder(), entry.id() + 1) == null) {
+                quota.reserve(limit, request);
+            }
+        }
+    }
+
+    /** A placement may have shown that the job gets more than was known. */
+    private static Quantities withViolated(Quantities known, TenantUsage.Violation violation) {
+        return known.plus(Quantities.of(
+                violation.resource(), Math.max(0, violation.requested() - known.clamped(violation.resource()))));
     }
 
     /** Reserves what a job lacked when its search failed, and returns whether that makes it the head. */
@@ -73,7 +122,10 @@ final class PassReservations {
         headKey = head.get().reserved().hashCode() | 1L << Integer.SIZE;
         if (tracker.tree().ancestry(entry.job().getTenant()).stream()
                 .anyMatch(member -> !member.max().isEmpty())) {
-            reserveQuota(entry, entry.requests().request(tracker));
+            reserveQuota(entry, entry.requests().grant(tracker).least());
+        }
+        if (!entry.accounts().limits().isEmpty() && heads.mayReserveLimits(entry, now)) {
+            reserveLimits(entry, entry.requests().grant(tracker).least(), any -> true);
         }
         return true;
     }
@@ -86,9 +138,7 @@ final class PassReservations {
         if (tenantsWithReservedQuota.contains(violation.tenant())) {
             return;
         }
-        Quantities known = entry.requests().request(tracker);
-        Quantities request = known.plus(
-                Quantities.of(violation.resource(), violation.requested() - known.clamped(violation.resource())));
+        Quantities request = withViolated(entry.requests().grant(tracker).least(), violation);
         if (heads.tryReserveQuota(entry, request, now)) {
             tenantsWithReservedQuota.add(violation.tenant());
             reserveQuota(entry, request);

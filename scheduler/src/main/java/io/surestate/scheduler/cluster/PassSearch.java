@@ -61,7 +61,8 @@ final class PassSearch {
         if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
             // The jobs of other users may well fit.
             parts.budget().failed(requests);
-            entry.limited().holdBack(result.violation().orElseThrow(), tracker);
+            entry.limited()
+                    .holdBack(result.violation().orElseThrow(), tracker, reservations.limitKey(entry.accounts()));
         } else if (result.placement().isEmpty()) {
             failed(entry, key, permitted, result.violation());
         } else {

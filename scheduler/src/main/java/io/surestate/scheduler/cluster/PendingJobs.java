@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
@@ -10,6 +11,7 @@ import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.statemachine.state.JobClassLookup;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,8 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
 final class PendingJobs {
-    /** A job in the queue. */
-    record Entry(long id, Job job, RequestClass requests, LimitedRequest limited) {
+    /**
+     * A job in the queue. One that names several partitions is there once for each.
+     *
+     * @param alternative says that the job is given as it would be in a further partition
+     */
+    record Entry(long id, Job job, RequestClass requests, LimitedRequest limited, boolean alternative) {
         QuotaAccounts accounts() {
             return limited.key.accounts();
         }
@@ -34,13 +40,14 @@ final class PendingJobs {
                     requests.variants(tracker),
                     List.of(),
                     true,
-                    AvoidedNodes.of(job, requests.excluded));
+                    AvoidedNodes.of(job, requests.excluded).withOversized(requests.oversized(tracker)));
         }
     }
 
     private final JobQueue queue;
     private final UsageTracker tracker;
     private final Map<String, Entry> byUid = new ConcurrentHashMap<>();
+    private final Map<String, List<Entry>> alternatives = new LinkedHashMap<>();
     private final Map<Long, Entry> byId = new LinkedHashMap<>();
     private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
     private final Map<LimitedRequest.Key, LimitedRequest> byAccounts = new LinkedHashMap<>();
@@ -54,6 +61,10 @@ final class PendingJobs {
 
     JobQueue queue() {
         return queue;
+    }
+
+    int size() {
+        return byUid.size();
     }
 
     Collection<RequestClass> classes() {
@@ -74,30 +85,52 @@ final class PendingJobs {
 
     /** Adds a job, or replaces an older version of it. */
     void put(Job job, long clusterMillis) {
+        Entry entry = entry(named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++), job, clusterMillis, false);
+        List<Entry> others = job.getSpec().getClassChoicesCount() == 0
+                ? List.of()
+                : JobClasses.alternatives(job, JobClassLookup.all(tracker.state())).stream()
+                        .map(moved -> entry(nextId++, moved, clusterMillis, true))
+                        .toList();
+        remove(job.getUid());
+        byUid.put(job.getUid(), entry);
+        enqueue(entry);
+        if (!others.isEmpty()) {
+            alternatives.put(job.getUid(), others);
+            others.forEach(this::enqueue);
+        }
+    }
+
+    /** Counts the job in its classes before its older version leaves them, so that they keep what they have cached. */
+    private Entry entry(long id, Job job, long clusterMillis, boolean alternative) {
         ClassRules rules = tracker.rules();
         RequestClass requests = classes.computeIfAbsent(
                 new RequestClass.Key(
                         job.getTenant(),
                         JobFacts.needs(job.getSpec()),
                         SuspectNodes.at(job, clusterMillis),
-                        rules.hasPreemption() ? job.getSpec().getQos() : ""),
+                        rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
+                                ? job.getSpec().getQos()
+                                : ""),
                 key -> new RequestClass(key, classesCreated++));
-        requests.add(JobFacts.shortestLimit(job));
+        requests.add(JobFacts.shortestLimit(job), alternative);
         LimitedRequest limited =
                 byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
         limited.jobs++;
-        long id = named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++);
-        remove(job.getUid());
-        Entry entry = new Entry(id, job, requests, limited);
-        byUid.put(job.getUid(), entry);
-        byId.put(id, entry);
-        queue.add(JobFacts.queued(id, job, requests.request(tracker))
-                .in(entry.accounts().share(), rules.priority(job)));
+        return new Entry(id, job, requests, limited, alternative);
+    }
+
+    private void enqueue(Entry entry) {
+        byId.put(entry.id(), entry);
+        queue.add(JobFacts.queued(entry.id(), entry.job(), entry.requests().request(tracker))
+                .in(entry.accounts().share(), tracker.rules().priority(entry.job())));
     }
 
     /** Queues all jobs again, after the classes or the setting for fair share have changed. */
     void reclassify(long clusterMillis) {
-        List.copyOf(byId.values()).forEach(entry -> put(entry.job(), clusterMillis));
+        byId.values().stream()
+                .filter(entry -> !entry.alternative())
+                .toList()
+                .forEach(entry -> put(entry.job(), clusterMillis));
     }
 
     /** Removes a job, and returns whether it was queued. */
@@ -106,15 +139,20 @@ final class PendingJobs {
         if (entry == null) {
             return false;
         }
+        dequeue(entry);
+        Objects.requireNonNullElse(alternatives.remove(uid), List.<Entry>of()).forEach(this::dequeue);
+        return true;
+    }
+
+    private void dequeue(Entry entry) {
         byId.remove(entry.id());
         queue.remove(entry.id());
-        entry.requests().remove(JobFacts.shortestLimit(entry.job()));
+        entry.requests().remove(JobFacts.shortestLimit(entry.job()), entry.alternative());
         if (--entry.limited().jobs == 0) {
             byAccounts.remove(entry.limited().key);
         }
         if (entry.requests().isEmpty()) {
             classes.remove(entry.requests().key);
         }
-        return true;
     }
 }

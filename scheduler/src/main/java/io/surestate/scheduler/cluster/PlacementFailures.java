@@ -9,8 +9,10 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.filter.OversizedNodesFilter;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +67,11 @@ final class PlacementFailures {
         }
         withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
         // The queue adds the backfill reservation, whose holder not every job of this class may know.
-        String filtered = NodeFilters.ofJob(closed, gang.avoided().excluded(), Optional.empty()).stream()
+        Stream<NodeFilter> oversized = Stream.of(gang.avoided().oversized())
+                .filter(nodes -> !nodes.isEmpty())
+                .map(OversizedNodesFilter::new);
+        String filtered = Stream.concat(
+                        oversized, NodeFilters.ofJob(closed, gang.avoided().excluded(), Optional.empty()).stream())
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));

@@ -14,8 +14,10 @@ record PlannedGang(QueuedJob job, GangPlacement placement) {
         return DomainViews.allocations(state, placement);
     }
 
-    GangPlacement withPrediction() {
+    /** Returns the placement with the job's predicted run time, and with its partition if that changes. */
+    GangPlacement completed(PendingJobs.Entry entry) {
         return placement.toBuilder()
+                .setJobClass(entry.alternative() ? entry.job().getSpec().getJobClass() : "")
                 .setPredictedRunMillis(job.predicted() < QueuedJob.UNLIMITED ? job.predicted() : 0)
                 .build();
     }

@@ -127,7 +127,11 @@ final class Preemptor {
                     return Optional.of(new PlannedGang(job, gang.get()));
                 }
             }
-            entry.requests().noVictims(tracker.releaseCount(), job.priority());
+            if (entry.limited().violation().isPresent()) {
+                entry.limited().noVictimsAtRelease = tracker.releaseCount();
+            } else {
+                entry.requests().noVictims(tracker.releaseCount(), job.priority());
+            }
         }
         return Optional.empty();
     }
@@ -195,28 +199,39 @@ final class Preemptor {
         if (tracker.tree().created().isEmpty() && !byClass) {
             return List.of();
         }
-        Map<RequestClass, QueuedJob> firstOfClass = new LinkedHashMap<>();
+        Map<Object, QueuedJob> firstOfClass = new LinkedHashMap<>();
         for (QueuedJob job : pending.queue()
                 .firstOf(tenant -> byClass || !tracker.tree().ancestry(tenant).isEmpty(), CANDIDATES_PER_QUEUE, now)) {
-            if (pending.of(job).limited().violation().isEmpty()) {
-                firstOfClass.putIfAbsent(pending.of(job).requests(), job);
-            }
+            PendingJobs.Entry entry = pending.of(job);
+            firstOfClass.putIfAbsent(entry.limited().violation().isEmpty() ? entry.requests() : entry.limited(), job);
         }
         List<QueuedJob> all = firstOfClass.values().stream()
-                .filter(job -> {
-                    RequestClass requests = pending.of(job).requests();
-                    return requests.lastFailure != null
-                            && requests.infeasibleAtInventory != tracker.inventoryChangeCount()
-                            && requests.mayHaveVictims(tracker.releaseCount(), job.priority())
-                            && !levels(job).isEmpty();
-                })
+                .filter(job -> mayHaveVictims(job) && !levels(job).isEmpty())
                 .toList();
         return all.size() <= SEARCHES_MAX
                 ? all
                 : all.stream()
-                        .sorted(Comparator.comparingLong(
-                                job -> pending.of(job).requests().noVictimsAtRelease()))
+                        .sorted(Comparator.comparingLong(this::triedAtRelease))
                         .toList();
+    }
+
+    /** A job that a class limit holds back may share that limit with jobs that it can preempt. */
+    private boolean mayHaveVictims(QueuedJob job) {
+        PendingJobs.Entry entry = pending.of(job);
+        RequestClass requests = entry.requests();
+        return requests.infeasibleAtInventory != tracker.inventoryChangeCount()
+                && (entry.limited().violation().isPresent()
+                        ? tracker.rules().preempts(entry.job())
+                                && entry.limited().noVictimsAtRelease != tracker.releaseCount()
+                        : requests.lastFailure != null
+                                && requests.mayHaveVictims(tracker.releaseCount(), job.priority()));
+    }
+
+    private long triedAtRelease(QueuedJob job) {
+        PendingJobs.Entry entry = pending.of(job);
+        return entry.limited().violation().isPresent()
+                ? entry.limited().noVictimsAtRelease
+                : entry.requests().noVictimsAtRelease();
     }
 
     /** Returns the guarantee levels at which the job might start, deepest first. */

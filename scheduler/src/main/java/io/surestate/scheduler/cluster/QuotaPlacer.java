@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Places gangs within the maximum quotas of their tenants and the limits of their classes. An elastic gang shrinks to fit, and gives up its spares
@@ -35,8 +36,13 @@ final class QuotaPlacer {
      *
      * @param placement present if the gang fits; the scheduler has then taken its resources
      * @param violation present if a maximum quota is why the gang was not placed
+     * @param undone the nodes of the placement in which the violation showed
      */
-    record Result(Optional<GangPlacement> placement, Optional<TenantUsage.Violation> violation) {}
+    record Result(Optional<GangPlacement> placement, Optional<TenantUsage.Violation> violation, List<String> undone) {
+        Result(Optional<GangPlacement> placement, Optional<TenantUsage.Violation> violation) {
+            this(placement, violation, List.of());
+        }
+    }
 
     QuotaPlacer(DefaultScheduler scheduler, UsageTracker tracker) {
         this.scheduler = scheduler;
@@ -56,7 +62,7 @@ final class QuotaPlacer {
                         .allMatch(member -> member.max().isEmpty())) {
             return new Result(scheduler.take(gang, scope), Optional.empty());
         }
-        Result first = attempt(gang, accounts, usage, scope, Set.of());
+        Result first = withinNodeLimits(gang, accounts, usage, scope);
         Set<String> classes = new TreeSet<>();
         Result last = first;
         while (exceedsFurtherClass(last, classes)) {
@@ -71,6 +77,26 @@ final class QuotaPlacer {
                             usage,
                             scope.filter(node -> !tracker.meter().hasAny(tracker.spec(node), avoided)),
                             Set.of());
+        }
+        return last.placement().isPresent() ? last : first;
+    }
+
+    /** If the gang takes too many nodes, it is tried on those that its holder has, with as many of the others as the limit allows. */
+    private Result withinNodeLimits(PendingGang gang, QuotaAccounts accounts, TenantUsage usage, NodeScope scope) {
+        Result first = attempt(gang, accounts, usage, scope, Set.of());
+        Result last = first;
+        NodeScope narrowed = scope;
+        for (int round = 0; round < accounts.limits().size() && !last.undone().isEmpty(); round++) {
+            TenantUsage.Violation exceeded = last.violation().orElseThrow();
+            if (!exceeded.resource().equals(ClassLimit.NODES)) {
+                break;
+            }
+            ClassLimit limit = exceeded.limit().orElseThrow();
+            Set<String> further = usage.newNodes(limit, last.undone()).stream()
+                    .limit(Math.max(0, exceeded.max() - exceeded.used()) / ClassLimit.WHOLE_MILLI)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            narrowed = narrowed.filter(node -> further.contains(node) || usage.tasksOn(limit.holder(), node) > 0);
+            last = attempt(gang, accounts, usage, narrowed, Set.of());
         }
         return last.placement().isPresent() ? last : first;
     }
@@ -102,7 +128,8 @@ final class QuotaPlacer {
                     .map(group -> perTask(group, accounts, assumed)
                             .times(gang.joined().isEmpty() ? GroupSize.min(group) : 0))
                     .reduce(accounts.counted(Quantities.ZERO, 0, jobs), Quantities::plus);
-            violation = usage.violation(accounts, needed);
+            // Only a placement shows how many nodes the tasks share with others.
+            violation = usage.violation(accounts, ClassLimit.withoutNodes(needed));
             if (violation.isEmpty()) {
                 variants.add(shrunk(
                         gang,
@@ -116,11 +143,11 @@ final class QuotaPlacer {
             return new Result(Optional.empty(), violation);
         }
         Optional<GangPlacement> placement = scheduler.take(gang.withVariants(variants), scope);
-        violation = placement.flatMap(placed -> usage.violation(
-                accounts, accounts.counted(tracker.measure(placed), placed.getPlacementsCount(), jobs)));
+        Optional<TenantUsage.Held> held = placement.map(tracker::held);
+        violation = held.flatMap(placed -> usage.violation(accounts, placed, jobs));
         if (violation.isPresent()) {
             scheduler.undo();
-            return new Result(Optional.empty(), violation);
+            return new Result(Optional.empty(), violation, held.orElseThrow().nodes());
         }
         return new Result(placement, Optional.empty());
     }

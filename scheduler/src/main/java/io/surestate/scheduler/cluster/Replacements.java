@@ -12,6 +12,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
@@ -90,7 +91,7 @@ final class Replacements {
         state.nominatedFor(job.getUid()).forEach(one -> (InPlaceRestart.isSuspect(job, one) ? suspect : kept).add(one));
         TenantUsage usage = tracker.usage().overlay();
         QuotaAccounts accounts = tracker.rules().accounts(job);
-        suspect.forEach(one -> usage.add(accounts, tracker.measure(one).times(-1), -1, 0));
+        usage.add(accounts, tracker.held(suspect), -1, 0);
         PendingGang gang = gang(job, kept);
         QuotaPlacer placer = new QuotaPlacer(scheduler, tracker);
         scheduler.show(PlacementViews.of(state, signals, Reserved.NOTHING));
@@ -122,7 +123,10 @@ final class Replacements {
                                         one.getTask().getGroup(), one.getTask().getIndex(), one.getNode()))
                                 .toList(),
                         true,
-                        new AvoidedNodes(excluded, List.of()))
+                        new AvoidedNodes(
+                                excluded,
+                                List.of(),
+                                JobGrant.of(tracker.state(), job).oversized()))
                 .smallest();
     }
 

@@ -1,8 +1,10 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +30,7 @@ final class RequestClass {
      * What its jobs have in common.
      *
      * @param suspects nodes that they wait to avoid
-     * @param qos theirs if classes preempt each other, and otherwise empty
+     * @param qos theirs if classes preempt each other or if they take whole nodes, and otherwise empty
      */
     record Key(String tenant, JobSpec needs, Set<String> suspects, String qos) {}
 
@@ -42,6 +44,9 @@ final class RequestClass {
     final Key key;
     /** Classes are numbered as they are created. */
     final long serial;
+
+    /** Tells whether any of its tasks takes a whole node. */
+    final boolean exclusive;
 
     /** Records when the class did not fit the empty cluster. */
     long infeasibleAtInventory = NEVER;
@@ -78,10 +83,13 @@ final class RequestClass {
     private long resolvedAtInventory = NEVER;
     private List<JobSpec> variants = List.of();
     private Quantities request = Quantities.ZERO;
+    private @Nullable JobGrant grant;
+    private int alternatives;
 
     RequestClass(Key key, long serial) {
         this.key = key;
         this.serial = serial;
+        this.exclusive = JobFacts.isExclusive(key.needs());
     }
 
     /** Returns whether it fitted the empty cluster when that was last checked, or was placed since. */
@@ -99,11 +107,14 @@ final class RequestClass {
         return key.tenant();
     }
 
-    void add(long limit) {
+    /** Adds a job, which may be one that counts in another class and has this one as an alternative. */
+    void add(long limit, boolean alternative) {
+        alternatives += alternative ? 1 : 0;
         jobsByLimit.merge(limit, 1, Integer::sum);
     }
 
-    void remove(long limit) {
+    void remove(long limit, boolean alternative) {
+        alternatives -= alternative ? 1 : 0;
         jobsByLimit.computeIfPresent(limit, (same, count) -> count == 1 ? null : count - 1);
     }
 
@@ -112,7 +123,7 @@ final class RequestClass {
     }
 
     int jobs() {
-        return jobsByLimit.values().stream().mapToInt(Integer::intValue).sum();
+        return jobsByLimit.values().stream().mapToInt(Integer::intValue).sum() - alternatives;
     }
 
     long shortestLimit() {
@@ -131,9 +142,27 @@ final class RequestClass {
         return request;
     }
 
+    /** Returns what one job gets, which is more than its request if it takes whole nodes. */
+    JobGrant grant(UsageTracker tracker) {
+        resolve(tracker);
+        if (grant == null) {
+            Job.Builder job = Job.newBuilder().setTenant(key.tenant()).setSpec(key.needs());
+            job.getSpecBuilder()
+                    .setJobClass(key.needs().getGroups(0).getJobClass())
+                    .setQos(key.qos());
+            grant = JobGrant.of(tracker.state(), job.build());
+        }
+        return grant;
+    }
+
+    Set<String> oversized(UsageTracker tracker) {
+        return exclusive ? grant(tracker).oversized() : Set.of();
+    }
+
     private void resolve(UsageTracker tracker) {
         if (resolvedAtInventory != tracker.inventoryChangeCount()) {
             resolvedAtInventory = tracker.inventoryChangeCount();
+            grant = null;
             variants = tracker.state().accelerators().alternatives(key.needs());
             request = tracker.meter().atLeast(variants.isEmpty() ? key.needs() : variants.get(0));
         }

@@ -3,7 +3,6 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.GroupSize;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.LedgerLimits;
-import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -86,6 +85,9 @@ final class SchedulingPass implements Capacity {
     @Override
     public boolean tryPlace(QueuedJob job) {
         PendingJobs.Entry entry = parts.pending().of(job);
+        if (isPlanned(entry)) {
+            return false;
+        }
         if (tryPlace(entry, job)) {
             return true;
         }
@@ -103,9 +105,17 @@ final class SchedulingPass implements Capacity {
         return false;
     }
 
+    /** Returns whether this pass has placed the job in another of its partitions. */
+    private boolean isPlanned(PendingJobs.Entry entry) {
+        return entry.job().getSpec().getClassChoicesCount() > 0
+                && planned.stream()
+                        .anyMatch(gang ->
+                                gang.placement().getJobUid().equals(entry.job().getUid()));
+    }
+
     private boolean tryPlace(PendingJobs.Entry entry, QueuedJob job) {
         RequestClass requests = entry.requests();
-        if (entry.limited().isHeldBack(tracker, quota, planned.size())
+        if (entry.limited().isHeldBack(tracker, quota, planned.size(), reservations.limitKey(entry.accounts()))
                 || restrictions.isBlocked(requests, restrictions.of(requests, job))) {
             return false;
         }
@@ -137,10 +147,10 @@ final class SchedulingPass implements Capacity {
     public void take(QueuedJob queued, long time) {
         GangPlacement placement = found.orElseThrow();
         QueuedJob job = placement.getTimeLimitMillis() == 0 ? queued : queued.withLimit(placement.getTimeLimitMillis());
-        Quantities taken = tracker.measure(placement);
+        TenantUsage.Held taken = tracker.held(placement);
         QuotaAccounts accounts = parts.pending().of(job).accounts();
-        shares.charge(accounts, taken);
-        quota.add(accounts, taken, placement.getPlacementsCount(), 1);
+        shares.charge(accounts, taken.amounts());
+        quota.add(accounts, taken, 1, 1);
         planned.add(new PlannedGang(job, placement));
         placements += placement.getPlacementsCount();
         full = planned.size() >= GANGS_PER_PLAN_MAX
@@ -151,8 +161,13 @@ final class SchedulingPass implements Capacity {
     @Override
     public Optional<Reservation> reserve(QueuedJob job, long time, boolean tentative) {
         PendingJobs.Entry entry = parts.pending().of(job);
-        if (entry.limited().violation().isPresent()) {
-            // A job that exceeds a limit of its class holds back no other job.
+        if (isPlanned(entry)) {
+            return Optional.empty();
+        }
+        Optional<TenantUsage.Violation> exceeded = entry.limited().violation();
+        if (exceeded.isPresent()) {
+            // A job that exceeds a limit of its class holds back no nodes.
+            reservations.overLimit(entry, exceeded.get());
             return Optional.empty();
         }
         RequestClass requests = entry.requests();

@@ -68,7 +68,11 @@ final class SnapshotBuilder {
 
     private void visit(QueuedJob queued, FairShare shares, Predicate<Job> selected, int limit) {
         PendingJobs.Entry entry = pending.of(queued);
-        boolean feasible = entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount();
+        if (entry.alternative()) {
+            return;
+        }
+        boolean feasible = entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount()
+                || entry.job().getSpec().getClassChoicesCount() > 0;
         queuePosition++;
         if (tracker.rules().userFairShare()) {
             queuedByUser.merge(queued.share(), 1, Integer::sum);

@@ -7,6 +7,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.jobclass.ClassRules;
@@ -299,6 +300,18 @@ final class UsageTracker {
         return gang.getPlacementsList().stream()
                 .map(placement -> meter.of(placement.getClaim(), spec(placement.getNode())))
                 .reduce(Quantities.ZERO, Quantities::plus);
+    }
+
+    TenantUsage.Held held(GangPlacement gang) {
+        return new TenantUsage.Held(
+                measure(gang),
+                gang.getPlacementsList().stream().map(Placement::getNode).toList());
+    }
+
+    TenantUsage.Held held(List<Allocation> allocations) {
+        return new TenantUsage.Held(
+                allocations.stream().map(this::measure).reduce(Quantities.ZERO, Quantities::plus),
+                allocations.stream().map(Allocation::getNode).toList());
     }
 
     /** Returns the node's spec, or the default instance if the node is gone. */

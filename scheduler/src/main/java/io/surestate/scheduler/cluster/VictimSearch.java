@@ -11,6 +11,7 @@ import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.ConsumableTable;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +116,7 @@ final class VictimSearch {
 
     private Optional<Solution> probe(List<Victim> victims) {
         TenantUsage usage = tracker.usage().overlay();
-        victims.forEach(
-                victim -> usage.add(victim.job().getTenant(), victim.usage().times(-1)));
+        victims.forEach(victim -> subtract(victim, usage));
         scheduler.show(views.after(victims.stream()
                 .flatMap(victim -> victim.allocations().stream())
                 .toList()));
@@ -125,6 +125,27 @@ final class VictimSearch {
                 .placement()
                 .filter(placement -> reachesLevel(placement, usage))
                 .map(placement -> new Solution(victims, placement));
+    }
+
+    /** The victim still counts as a running job if only a part of its gang is stopped. */
+    private void subtract(Victim victim, TenantUsage usage) {
+        if (!sharesLimit(victim)) {
+            usage.add(victim.job().getTenant(), victim.usage().times(-1));
+            return;
+        }
+        boolean whole = tracker.state()
+                .job(victim.job().getUid())
+                .filter(entry -> JobFacts.allocations(tracker.state(), entry).size()
+                        == victim.allocations().size())
+                .isPresent();
+        usage.add(tracker.rules().accounts(victim.job()), tracker.held(victim.allocations()), -1, whole ? -1 : 0);
+    }
+
+    private boolean sharesLimit(Victim victim) {
+        return !job.accounts().limits().isEmpty()
+                && !Collections.disjoint(
+                        job.accounts().limits(),
+                        tracker.rules().accounts(victim.job()).limits());
     }
 
     /**
@@ -152,6 +173,7 @@ final class VictimSearch {
                 victim -> victim.allocations().stream().anyMatch(allocation -> nodes.contains(allocation.getNode()));
         Predicate<Victim> related =
                 victim -> tracker.tree().commonDepth(tenant, victim.job().getTenant()) > 0
+                        || sharesLimit(victim)
                         || victim.allocations().stream().anyMatch(ConsumableTable::in);
         Solution best = probe(found.victims().stream().filter(onNodes).toList())
                 .or(() -> probe(

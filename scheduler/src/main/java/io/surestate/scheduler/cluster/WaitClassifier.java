@@ -80,7 +80,8 @@ final class WaitClassifier {
     }
 
     private Optional<WaitReason> filtered(PendingGang gang, List<Window> closed) {
-        PendingGang anywhere = gang.avoiding(AvoidedNodes.NONE);
+        PendingGang anywhere =
+                gang.avoiding(AvoidedNodes.NONE.withOversized(gang.avoided().oversized()));
         boolean avoids = !gang.avoided().excluded().isEmpty();
         if ((closed.isEmpty() && !avoids) || !probeOutside(anywhere, List.of())) {
             return Optional.empty();

@@ -73,13 +73,16 @@ public final class WaitExplainer {
     }
 
     private Optional<RequestClass.Failure> failure(PendingJobs.Entry entry) {
-        Optional<TenantUsage.Violation> limit = entry.limited().violation();
+        Optional<RequestClass.Failure> limit = entry.limited().failure();
         if (limit.isPresent()) {
-            return limit.map(
-                    exceeded -> new RequestClass.Failure(exceeded.describe(), exceeded.waitReason(), limit, false));
+            return limit;
         }
         return head.get()
-                        .filter(own -> own.job().getUid().equals(entry.job().getUid()))
+                        .filter(own -> own.job().getUid().equals(entry.job().getUid())
+                                && own.job()
+                                        .getSpec()
+                                        .getJobClass()
+                                        .equals(entry.job().getSpec().getJobClass()))
                         .isPresent()
                 ? headFailure
                 : Optional.ofNullable(entry.requests().lastFailure);

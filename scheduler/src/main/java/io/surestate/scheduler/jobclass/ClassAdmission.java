@@ -1,5 +1,6 @@
 package io.surestate.scheduler.jobclass;
 
+import io.surestate.api.ClassAccess;
 import io.surestate.api.JobClasses;
 import io.surestate.api.NameLists;
 import io.surestate.api.Names;
@@ -8,9 +9,13 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobClassLookup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,13 +27,32 @@ public final class ClassAdmission {
     private final ClusterState state;
     private final Map<String, JobClass> classes;
     private final Job job;
-    private final ClassCheck check;
+    private final ClassAccess access;
 
     private ClassAdmission(ClusterState state, Job job) {
         this.state = state;
         this.classes = ResourceKinds.JOB_CLASS.in(state);
         this.job = job;
-        this.check = new ClassCheck(state, job);
+        this.access = new ClassAccess(JobClasses.user(job), lineage(state, job.getTenant()));
+    }
+
+    /** Returns the tenant, then its ancestors. */
+    private static List<String> lineage(ClusterState state, String tenant) {
+        List<String> names = new ArrayList<>();
+        for (String name = tenant;
+                !name.isEmpty();
+                name = state.policy().tenant(name).map(Tenant::getParent).orElse("")) {
+            names.add(name);
+        }
+        return names;
+    }
+
+    /** Returns whether an admitted job is still within the maxima of all its classes, after its amounts have grown. */
+    public static boolean allowsSize(ClusterState state, Job job) {
+        return Stream.concat(Stream.of(job), JobClasses.alternatives(job, JobClassLookup.all(state)).stream())
+                .allMatch(one -> JobClassLookup.of(state, one.getSpec()).stream()
+                        .allMatch(rules ->
+                                new ClassCheck(state, one).excess(rules).isEmpty()));
     }
 
     /**
@@ -39,7 +63,7 @@ public final class ClassAdmission {
     public static Job admit(ClusterState state, Job job) {
         JobSpec spec = job.getSpec();
         if (spec.getJobClass().equals(JobClasses.NONE)) {
-            return JobClasses.assign(job, "", "");
+            return JobClasses.assign(job, "", "", Map.of());
         }
         if (ResourceKinds.JOB_CLASS.in(state).isEmpty() && JobClasses.of(spec).isEmpty()) {
             return job;
@@ -49,21 +73,29 @@ public final class ClassAdmission {
 
     private Job admitted() {
         Optional<JobClass> qos = qos();
-        qos.flatMap(one -> refusal("qos", one, Optional.empty())).ifPresent(refused -> {
+        qos.flatMap(one -> closed("qos", one)).ifPresent(refused -> {
             throw refused;
         });
-        Optional<JobClass> partition = partition(qos);
-        Job classed = JobClasses.assign(
+        List<JobClass> partitions = partitions(qos);
+        Optional<JobClass> first = partitions.stream().findFirst();
+        Job.Builder classed = assigned(first, qos).toBuilder();
+        JobSpec.Builder spec = classed.getSpecBuilder().clearClassChoices();
+        if (spec.getTimeLimitMillis() == 0) {
+            spec.setTimeLimitMillis(
+                    defaultTimeLimit(Stream.concat(first.stream(), qos.stream()).toList()));
+        }
+        if (partitions.size() > 1 && state.meta().getFeatureLevel() >= FeatureLevels.CLASS_CHOICES) {
+            partitions.forEach(one -> spec.addClassChoices(one.getName()));
+        }
+        return classed.build();
+    }
+
+    private Job assigned(Optional<JobClass> partition, Optional<JobClass> qos) {
+        return JobClasses.assign(
                 job,
                 partition.map(JobClass::getName).orElse(""),
-                qos.map(JobClass::getName).orElse(""));
-        return job.getSpec().getTimeLimitMillis() != 0
-                ? classed
-                : classed.toBuilder()
-                        .setSpec(classed.getSpec().toBuilder()
-                                .setTimeLimitMillis(defaultTimeLimit(Stream.concat(partition.stream(), qos.stream())
-                                        .toList())))
-                        .build();
+                qos.map(JobClass::getName).orElse(""),
+                classes);
     }
 
     private Stream<JobClass> all(boolean qos) {
@@ -73,7 +105,7 @@ public final class ClassAdmission {
     private Optional<JobClass> qos() {
         String named = job.getSpec().getQos();
         if (named.isEmpty()) {
-            return check.access().defaultQos(classes.values());
+            return access.defaultQos(classes.values());
         }
         return Optional.of(Stream.of(named, named + JobClasses.QOS_SUFFIX)
                 .map(classes::get)
@@ -82,16 +114,23 @@ public final class ClassAdmission {
                 .orElseThrow(() -> unknown("qos", named, true)));
     }
 
-    private Optional<JobClass> partition(Optional<JobClass> qos) {
+    /** Returns those of the job's partitions that admit it. There are none only in a cluster without any. */
+    private List<JobClass> partitions(Optional<JobClass> qos) {
         if (job.getSpec().getJobClass().isEmpty() && all(false).findAny().isEmpty()) {
-            return Optional.empty();
+            broken(Optional.empty(), qos).ifPresent(refused -> {
+                throw refused;
+            });
+            return List.of();
         }
         List<JobClass> candidates = candidates();
-        return Optional.of(candidates.stream()
-                .filter(one -> refusal("class", one, qos).isEmpty())
-                .findFirst()
-                .orElseThrow(() ->
-                        withWayOut(refusal("class", candidates.get(0), qos).orElseThrow(), qos)));
+        List<JobClass> admitting = candidates.stream()
+                .distinct()
+                .filter(one -> refusal(one, qos).isEmpty())
+                .toList();
+        if (admitting.isEmpty()) {
+            throw withWayOut(refusal(candidates.get(0), qos).orElseThrow(), qos);
+        }
+        return admitting;
     }
 
     private List<JobClass> candidates() {
@@ -111,27 +150,38 @@ public final class ClassAdmission {
                 .toList();
     }
 
-    private Optional<ClassRefusal> refusal(String field, JobClass one, Optional<JobClass> qos) {
-        if (!check.access().isOpen(one)) {
-            return Optional.of(new ClassRefusal(
-                    ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-                    field + ": " + one.getName() + " is not open to " + JobClasses.user(job) + " in tenant "
-                            + job.getTenant() + " (expected: " + choices(one.getQos()) + ")"));
-        }
+    private Optional<ClassRefusal> refusal(JobClass partition, Optional<JobClass> qos) {
+        return closed("class", partition).or(() -> broken(Optional.of(partition), qos));
+    }
+
+    private Optional<ClassRefusal> closed(String field, JobClass one) {
+        return access.isOpen(one)
+                ? Optional.empty()
+                : Optional.of(new ClassRefusal(
+                        ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                        field + ": " + one.getName() + " is not open to " + JobClasses.user(job) + " in tenant "
+                                + job.getTenant() + " (expected: " + choices(one.getQos()) + ")"));
+    }
+
+    /** Returns the first rule that the job breaks with these classes. What it gets depends on both. */
+    private Optional<ClassRefusal> broken(Optional<JobClass> partition, Optional<JobClass> qos) {
+        ClassCheck check = new ClassCheck(state, assigned(partition, qos));
         String qosName = qos.map(JobClass::getName).orElse("");
-        Optional<String> problem =
-                one.getAllowQosCount() > 0 && !one.getAllowQosList().contains(qosName)
-                        ? Optional.of(Names.message(
+        return qos.flatMap(check::problem)
+                .or(() -> partition
+                        .filter(one -> one.getAllowQosCount() > 0
+                                && !one.getAllowQosList().contains(qosName))
+                        .map(one -> Names.message(
                                 "qos",
                                 qosName,
-                                NameLists.of(one.getAllowQosList()) + ", the allowQos of class " + one.getName()))
-                        : check.problem(one);
-        return problem.map(text -> new ClassRefusal(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, text));
+                                NameLists.of(one.getAllowQosList()) + ", the allowQos of class " + one.getName())))
+                .or(() -> partition.flatMap(check::problem))
+                .map(text -> new ClassRefusal(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, text));
     }
 
     private ClassRefusal withWayOut(ClassRefusal refused, Optional<JobClass> qos) {
         List<String> others = all(false)
-                .filter(one -> refusal("class", one, qos).isEmpty())
+                .filter(one -> refusal(one, qos).isEmpty())
                 .map(JobClass::getName)
                 .toList();
         return others.isEmpty() || refused.code() != ErrorCode.ERROR_CODE_INVALID_ARGUMENT
@@ -145,7 +195,7 @@ public final class ClassAdmission {
     }
 
     private String choices(boolean qos) {
-        List<String> open = all(qos).filter(one -> check.access().isOpen(one) && !JobClasses.isClosed(one))
+        List<String> open = all(qos).filter(one -> access.isOpen(one) && !JobClasses.isClosed(one))
                 .map(JobClass::getName)
                 .toList();
         String sort = qos ? "QOS" : "partition";

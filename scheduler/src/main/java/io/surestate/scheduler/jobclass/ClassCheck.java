@@ -1,65 +1,27 @@
 package io.surestate.scheduler.jobclass;
 
-import io.surestate.api.ClassAccess;
-import io.surestate.api.GroupSize;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
 import io.surestate.api.Quotas;
 import io.surestate.api.Ranges;
 import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
-import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
-import io.surestate.api.v1.TaskGroup;
-import io.surestate.api.v1.Tenant;
 import io.surestate.statemachine.state.ClusterState;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** Checks one job against the rules of a class that do not depend on other jobs. Immutable. */
 final class ClassCheck {
     private final Job job;
-    private final ClassAccess access;
-    private final Quantities least;
-    private final Quantities most;
+    private final JobGrant grant;
 
+    /** Takes a job that has the classes against which it is checked. */
     ClassCheck(ClusterState state, Job job) {
         this.job = job;
-        this.access = new ClassAccess(JobClasses.user(job), lineage(state, job.getTenant()));
-        QuotaMeter meter = new QuotaMeter(state.meta().getAcceleratorsList());
-        List<TaskGroup> groups = state.accelerators().alternatives(job.getSpec()).stream()
-                .findFirst()
-                .orElse(job.getSpec())
-                .getGroupsList();
-        this.least = size(meter, groups, GroupSize::min);
-        this.most = size(meter, groups, group -> group.getCount() + group.getSpares());
-    }
-
-    /** Returns the tenant, then its ancestors. */
-    private static List<String> lineage(ClusterState state, String tenant) {
-        List<String> names = new ArrayList<>();
-        for (String name = tenant;
-                !name.isEmpty();
-                name = state.policy().tenant(name).map(Tenant::getParent).orElse("")) {
-            names.add(name);
-        }
-        return names;
-    }
-
-    private static Quantities size(QuotaMeter meter, List<TaskGroup> groups, ToIntFunction<TaskGroup> tasks) {
-        return groups.stream()
-                .map(group -> ClassLimit.counted(meter.perTask(group.getResources()), 1, 0)
-                        .times(tasks.applyAsInt(group)))
-                .reduce(ClassLimit.counted(Quantities.ZERO, 0, 1), Quantities::plus);
-    }
-
-    ClassAccess access() {
-        return access;
+        this.grant = JobGrant.of(state, job);
     }
 
     /** Returns the first rule on time and size that the job breaks. One without a time limit gets an allowed one later. */
@@ -77,18 +39,26 @@ final class ClassCheck {
                     "maxTimeLimit",
                     one));
         }
-        Stream<String> tooSmall =
-                ClassLimit.max(one.getMinJob().getAmounts(), one.getMinJob().getNodes()).entrySet().stream()
-                        .filter(bound -> least.clamped(bound.getKey()) < bound.getValue())
-                        .map(bound -> message(bound, least, "at least ", "minJob", one));
+        Quantities least = grant.least();
+        return ClassLimit.max(one.getMinJob().getAmounts(), one.getMinJob().getNodes()).entrySet().stream()
+                .filter(bound -> least.clamped(bound.getKey()) < bound.getValue())
+                .map(bound -> message(bound, least, "at least ", "minJob", one))
+                .findFirst()
+                .or(() -> excess(one));
+    }
+
+    /** Returns the first maximum that the job alone exceeds. */
+    Optional<String> excess(JobClass one) {
         Stream<String> tooLarge = excess(
-                ClassLimit.max(one.getMaxJob().getAmounts(), one.getMaxJob().getNodes()), most, "maxJob", one);
+                ClassLimit.max(one.getMaxJob().getAmounts(), one.getMaxJob().getNodes()), grant.most(), "maxJob", one);
         // Such a job would wait for ever.
         Stream<String> beyondLimits = Stream.of(JobClasses.Scope.values())
-                .flatMap(scope -> excess(ClassLimit.max(scope.limits(one)), least, scope.key(), one));
-        return Stream.of(tooSmall, tooLarge, beyondLimits)
-                .flatMap(problems -> problems)
-                .findFirst();
+                .flatMap(scope -> excess(ClassLimit.max(scope.limits(one)), grant.least(), scope.key(), one));
+        return Stream.concat(tooLarge, beyondLimits)
+                .findFirst()
+                .map(problem -> grant.takesWholeNodes()
+                        ? problem + "; the job gets whole nodes, as with --exclusive or --mem=0"
+                        : problem);
     }
 
     private static Stream<String> excess(Map<String, Long> max, Quantities request, String rule, JobClass one) {

@@ -24,6 +24,12 @@ public final class TenantUsage {
     /** By the share of a user, and by the holder of a class limit. */
     private final Map<String, Quantities> accounts = new LinkedHashMap<>();
 
+    /** This counts the tasks of each holder of a limit on nodes, by node. */
+    private final Map<String, Map<String, Integer>> tasksByNode = new LinkedHashMap<>();
+
+    /** Describes what some tasks hold, with the node of each. */
+    public record Held(Quantities amounts, List<String> nodes) {}
+
     /**
      * A maximum that a job would exceed.
      *
@@ -87,6 +93,39 @@ public final class TenantUsage {
         to.limits().forEach(limit -> add(accounts, limit.holder(), counted));
     }
 
+    /** Adds what some tasks hold, or with the sign -1 removes it. A node that a holder shares among tasks counts once. */
+    public void add(QuotaAccounts to, Held held, int sign, long jobs) {
+        add(to, held.amounts().times(sign), 0, jobs);
+        for (ClassLimit limit : to.limits()) {
+            if (limit.max().containsKey(ClassLimit.NODES)) {
+                held.nodes().forEach(node -> addTask(limit.holder(), node, sign));
+            }
+        }
+    }
+
+    private void addTask(String holder, String node, int sign) {
+        int before = tasksOn(holder, node);
+        tasksByNode
+                .computeIfAbsent(holder, first -> new TreeMap<>())
+                .merge(node, sign, (a, b) -> a + b == 0 ? null : a + b);
+        tasksByNode.remove(holder, Collections.emptyMap());
+        add(
+                accounts,
+                holder,
+                ClassLimit.counted(Quantities.ZERO, Integer.signum(before + sign) - Integer.signum(before), 0));
+    }
+
+    /** Returns how many tasks the holder of a limit on nodes has on a node. */
+    public int tasksOn(String holder, String node) {
+        return base.map(under -> under.tasksOn(holder, node)).orElse(0)
+                + tasksByNode.getOrDefault(holder, Collections.emptyMap()).getOrDefault(node, 0);
+    }
+
+    /** Adds a request that is {@link QuotaAccounts#counted} to the usage of one limit, so that later jobs leave room for it. */
+    public void reserve(ClassLimit limit, Quantities request) {
+        add(accounts, limit.holder(), request);
+    }
+
     /** Returns the usage of a user's share, or of the holder of a class limit. */
     public Quantities account(String key) {
         return base.map(under -> under.account(key))
@@ -137,15 +176,50 @@ public final class TenantUsage {
         return violation(of.tenant(), request).or(() -> classViolation(of, request));
     }
 
+    /** Returns the first maximum that the placed tasks of so many new jobs would exceed. */
+    public Optional<Violation> violation(QuotaAccounts of, Held placed, long jobs) {
+        return violation(of.tenant(), placed.amounts())
+                .or(() -> of.limits().stream()
+                        .flatMap(limit -> violation(
+                                of,
+                                limit,
+                                ClassLimit.counted(
+                                        placed.amounts(),
+                                        newNodes(limit, placed.nodes()).size(),
+                                        jobs))
+                                .stream())
+                        .findFirst());
+    }
+
+    /** Returns those of the nodes on which the holder of a limit has no task yet. */
+    public List<String> newNodes(ClassLimit limit, List<String> nodes) {
+        return nodes.stream()
+                .distinct()
+                .filter(node -> tasksOn(limit.holder(), node) == 0)
+                .toList();
+    }
+
     public Optional<Violation> classViolation(QuotaAccounts of, Quantities request) {
         for (ClassLimit limit : of.limits()) {
-            Quantities used = account(limit.holder());
-            Optional<Violation> found = violation(of.tenant(), used, request, limit.max(), Optional.of(limit));
+            Optional<Violation> found = violation(of, limit, request);
             if (found.isPresent()) {
                 return found;
             }
         }
         return Optional.empty();
+    }
+
+    /** A holder that is beyond its limit on nodes gets no more on those that it has, or they would never drain. */
+    public Optional<Violation> violation(QuotaAccounts of, ClassLimit limit, Quantities request) {
+        Quantities used = account(limit.holder());
+        boolean beyond = used.clamped(ClassLimit.NODES) > limit.max().getOrDefault(ClassLimit.NODES, Long.MAX_VALUE);
+        boolean shares = request.clamped(ClassLimit.NODES) == 0;
+        return violation(
+                of.tenant(),
+                used,
+                beyond && shares ? ClassLimit.counted(request, 1, 0) : request,
+                limit.max(),
+                Optional.of(limit));
     }
 
     private static Optional<Violation> violation(

@@ -57,7 +57,7 @@ class ClassQueueTest {
             per_user {amounts {devices {name: 'gpu' amount: 8}}}  | a0 a1 b0 c0 | CLASS_USER_LIMIT gpu
             per_user {amounts {devices {name: 'h' amount: 8}}}    | a0 a1 b0 c0 | CLASS_USER_LIMIT h
             per_user {running_jobs: 1}                            | a0 b0 c0    | CLASS_USER_LIMIT jobs
-            per_tenant {nodes: 2}                                 | a0 a1 c0    | CLASS_TENANT_LIMIT nodes
+            per_tenant {nodes: 1}                                 | a0 a1 c0    | CLASS_TENANT_LIMIT nodes
             total {running_jobs: 2}                               | a0 a1       | CLASS_LIMIT jobs
             """)
     void aLimitHoldsBackOnlyItsOwnJobs(String limit, String running, String reason) {
@@ -178,7 +178,7 @@ class ClassQueueTest {
         Site own = new Site(4, 8);
         own.put(
                 "name: 'high' priority: 5 nodes: 'h-[0-2]' per_user {" + gpus(12) + "}",
-                "name: 'low' preempted_by: 'high' per_user {running_jobs: 2} total {nodes: 5}");
+                "name: 'low' preempted_by: 'high' per_user {running_jobs: 2} total {nodes: 3}");
         TestCluster leader = own.test;
         for (int i = 0; i < 40; i++) {
             Job.Builder job = job(
@@ -226,8 +226,9 @@ class ClassQueueTest {
         });
         assertThat(held.entrySet().stream()
                         .filter(entry -> entry.getKey().startsWith("low"))
-                        .mapToInt(entry -> entry.getValue().size())
-                        .sum())
-                .isLessThanOrEqualTo(5);
+                        .flatMap(entry -> entry.getValue().stream())
+                        .map(Allocation::getNode)
+                        .distinct())
+                .hasSizeLessThanOrEqualTo(3);
     }
 }

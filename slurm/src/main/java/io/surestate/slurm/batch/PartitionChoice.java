@@ -19,6 +19,8 @@ import java.util.Set;
  * @param partitions those that the job may get
  */
 record PartitionChoice(String jobClass, String qos, List<String> pools, List<JobClass> partitions) {
+    private static final int CHOICES_LEVEL = 11;
+
     static PartitionChoice of(SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         boolean mayMatter = options.has("partition")
                 || options.has("qos")
@@ -55,8 +57,10 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                             submitter.warn("the cluster has no job classes, ignored: --qos " + Names.shown(name)));
             return new PartitionChoice("", "", pools, List.of());
         }
-        if (others.size() > 1) {
-            submitter.warn("of several partitions, the job gets the first that admits it");
+        if (others.size() > 1 && cluster.featureLevel() < CHOICES_LEVEL) {
+            submitter.warn(
+                    "of several partitions, the job gets the first that admits it, until the cluster has feature level "
+                            + CHOICES_LEVEL);
         }
         List<JobClass> partitions = classes.values().stream()
                 .filter(one ->

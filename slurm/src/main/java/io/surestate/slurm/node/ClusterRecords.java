@@ -109,7 +109,8 @@ public final class ClusterRecords {
                         + rules.getMinJob().getNodes() + " MaxNodes=" + (mostNodes == 0 ? "UNLIMITED" : mostNodes)
                         + " DefMemPerCPU=" + (memoryPerCpu == 0 ? "UNLIMITED" : memoryPerCpu),
                 "AllocNodes=ALL QoS=N/A ExclusiveUser=NO Hidden=NO LLN=NO MaxCPUsPerNode=UNLIMITED MaxMemPerNode=UNLIMITED",
-                "PriorityJobFactor=1 RootOnly=NO ReqResv=NO OverSubscribe=NO OverTimeLimit=NONE",
+                "PriorityJobFactor=1 RootOnly=NO ReqResv=NO OverSubscribe="
+                        + (rules.getExclusive() ? "EXCLUSIVE" : "NO") + " OverTimeLimit=NONE",
                 "PriorityTier=" + rules.getPriority() + " PreemptMode="
                         + (rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF"),
                 "TRES=cpu=" + cpus + ",mem=" + sum(nodes, NodeUsage::getMemoryBytesTotal) / Values.MEBIBYTE + "M,node="

@@ -132,7 +132,7 @@ public final class NodeColumns {
         ofPartition("M PreemptMode", "PREEMPT_MODE", rules -> rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF");
         ofPartition("I PriorityJobFactor", "PRIO_JOB_FACTOR", rules -> 1);
         ofPartition("r Root", "ROOT", rules -> "no");
-        ofPartition("h OverSubscribe", "OVERSUBSCRIBE", rules -> "NO");
+        ofPartition("h OverSubscribe", "OVERSUBSCRIBE", rules -> rules.getExclusive() ? "EXCLUSIVE" : "NO");
         ofPartition("g Groups", "GROUPS", rules -> "all");
         ofPartition("S AllocNodes", "ALLOCNODES", rules -> "all");
         ofPartition("B MaxCPUsPerNode", "MAX_CPUS_PER_NODE", rules -> "UNLIMITED");

@@ -215,6 +215,9 @@ public final class FeatureLevels {
     /** A job records steps of the wall clock during its runs, and an array when its queued elements were cancelled. */
     public static final int ACCOUNTING_TIMES = 11;
 
+    /** A class can give whole nodes, and a plan can start a job in another of the partitions that it names. */
+    public static final int CLASS_CHOICES = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

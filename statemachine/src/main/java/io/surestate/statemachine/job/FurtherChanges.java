@@ -13,8 +13,10 @@ import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.JobClassLookup;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +103,14 @@ record FurtherChanges(StateTransaction txn, JobPatch changes) {
         boolean waits = JobTimers.hasYetToStart(job);
         JobEdit edit = new JobEdit(
                 txn,
-                waits && changes.hasJobClass() ? JobClasses.assign(job, changes.getJobClass(), changes.getQos()) : job);
+                waits && changes.hasJobClass()
+                        ? JobClasses.assign(
+                                job, changes.getJobClass(), changes.getQos(), JobClassLookup.all(txn.state()))
+                        : job);
         JobSpec.Builder spec = edit.job().getSpecBuilder();
+        if (waits && changes.hasJobClass() && txn.hasLevel(FeatureLevels.CLASS_CHOICES)) {
+            spec.clearClassChoices().addAllClassChoices(changes.getClassChoicesList());
+        }
         if (changes.hasMaxRunning() && job.getStatus().hasArray()) {
             spec.getArrayBuilder().setMaxRunning(changes.getMaxRunning());
         }
@@ -173,7 +181,7 @@ record FurtherChanges(StateTransaction txn, JobPatch changes) {
     private static List<String> differences(JobSpec before, JobSpec after) {
         Map<String, Function<JobSpec, Object>> fields = new TreeMap<>();
         fields.put("annotations", JobSpec::getAnnotationsList);
-        fields.put("class", JobSpec::getJobClass);
+        fields.put("class", spec -> List.of(spec.getJobClass(), spec.getClassChoicesList()));
         fields.put("deadline", JobSpec::getDeadlineMillis);
         fields.put("dependencies", JobSpec::getDependencies);
         fields.put("maxRunning", JobSpec::getArray);

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.DeviceCondition;
+import io.surestate.api.JobClasses;
 import io.surestate.api.Ranges;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.Words;
@@ -16,6 +17,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
+import io.surestate.statemachine.state.JobClassLookup;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
@@ -120,6 +122,19 @@ public final class JobAllocations {
         JobEdit edit = new JobEdit(txn, entry.job());
         lowerTimeLimit(edit, millis, "to start earlier");
         return LiveJobs.entry(txn, edit.commit());
+    }
+
+    /** Moves a job that is about to be placed to another of its partitions, unless it cannot start there. */
+    public static Optional<JobEntry> choosePartition(StateTransaction txn, JobEntry entry, String partition) {
+        return JobClasses.alternatives(entry.job(), JobClassLookup.all(txn.state())).stream()
+                .filter(moved -> moved.getSpec().getJobClass().equals(partition))
+                .findFirst()
+                .map(moved -> {
+                    JobEdit edit = new JobEdit(txn, moved);
+                    edit.event(
+                            JobEventKind.JOB_EVENT_KIND_UPDATED, "class changed to " + partition + " to start earlier");
+                    return LiveJobs.entry(txn, edit.commit());
+                });
     }
 
     private static void fitDeadline(StateTransaction txn, JobEdit edit) {

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.Names;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
@@ -140,11 +141,30 @@ final class GangCommit {
         withJob(entry -> {
             new GangCheck(conflicts)
                     .check(entry.job(), requested(), commitContext.scheduler(), commitContext.caller(), txn);
-            JobEntry limited = conflicts.none() ? withTimeLimit(entry) : entry;
+            JobEntry limited = conflicts.none() ? withTimeLimit(withPartition(entry)) : entry;
             if (conflicts.none()) {
                 placeTasks(JobAllocations.recordPrediction(txn, limited, gang.getPredictedRunMillis()));
             }
         });
+    }
+
+    private JobEntry withPartition(JobEntry entry) {
+        String partition = gang.getJobClass();
+        if (partition.isEmpty()
+                || !txn.hasLevel(FeatureLevels.CLASS_CHOICES)
+                || partition.equals(entry.job().getSpec().getJobClass())) {
+            return entry;
+        }
+        Optional<JobEntry> moved =
+                runs(txn, gang) ? Optional.empty() : JobAllocations.choosePartition(txn, entry, partition);
+        if (moved.isEmpty()) {
+            conflicts.add(
+                    ConflictKind.CONFLICT_KIND_JOB,
+                    "class",
+                    Names.shown(partition),
+                    "one of the classChoices of a pending job that allows its time limit");
+        }
+        return moved.orElse(entry);
     }
 
     private JobEntry withTimeLimit(JobEntry entry) {

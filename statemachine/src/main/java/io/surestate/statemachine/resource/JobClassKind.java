@@ -32,6 +32,11 @@ public final class JobClassKind extends ResourceKind<JobClass> {
     }
 
     @Override
+    public int levelOf(JobClass jobClass) {
+        return jobClass.getExclusive() ? FeatureLevels.CLASS_CHOICES : level();
+    }
+
+    @Override
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<JobClass> changed) {
         SortedMap<String, JobClass> all = in(txn.state());
         return changed.stream()

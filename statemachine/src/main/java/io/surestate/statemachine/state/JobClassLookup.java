@@ -18,7 +18,10 @@ public final class JobClassLookup {
         if (names.isEmpty()) {
             return List.of();
         }
-        Map<String, JobClass> all = state.resources().of(KindCase.JOBCLASS, JobClass.class);
-        return names.stream().map(all::get).filter(Objects::nonNull).toList();
+        return names.stream().map(all(state)::get).filter(Objects::nonNull).toList();
+    }
+
+    public static Map<String, JobClass> all(ClusterState state) {
+        return state.resources().of(KindCase.JOBCLASS, JobClass.class);
     }
 }

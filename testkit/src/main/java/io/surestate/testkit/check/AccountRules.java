@@ -63,10 +63,17 @@ public final class AccountRules {
         Window window = new Window(random.nextInt(4) == 0 ? 1 : ends[0], random.nextInt(4) == 0 ? now : ends[1], now);
         Job some = jobs.get(random.nextInt(jobs.size()));
         return jobs(view, window, some, random)
-                .or(() -> sums(view, telemetry, window))
-                .or(() -> usage(view, telemetry, window))
-                .or(() -> losses(view, window, some.getTenant()))
+                .or(() -> hours(view, telemetry, window, some.getTenant()))
                 .map(problem -> "in " + window + " at revision " + view.revision() + ", " + problem);
+    }
+
+    /** After a step back of the wall clock, a period may have happened twice, and only the totals of all time are defined. */
+    private Optional<String> hours(StateView view, TelemetryCache telemetry, Window window, String tenant) {
+        return model.hasSteppedBack()
+                ? Optional.empty()
+                : sums(view, telemetry, window)
+                        .or(() -> usage(view, telemetry, window))
+                        .or(() -> losses(view, window, tenant));
     }
 
     private Optional<String> jobs(StateView view, Window window, Job some, Random random) {
@@ -110,10 +117,7 @@ public final class AccountRules {
                 .forEach(sum -> reported.put(
                         sum.getKey().getTenant() + "/" + sum.getKey().getUser(),
                         (double) sum.getAmounts().getCpuMillisHeld()));
-        // After a step back, what was summed before it may lie in the future.
-        return model.hasSteppedBack() && window.end() == window.now()
-                ? Optional.empty()
-                : differs("sums", reported, window, job -> job.getTenant() + "/" + JobFilters.owner(job));
+        return differs("sums", reported, window, job -> job.getTenant() + "/" + JobFilters.owner(job));
     }
 
     private Optional<String> usage(StateView view, TelemetryCache telemetry, Window window) {
@@ -126,8 +130,7 @@ public final class AccountRules {
                     .forEach(job -> reported.merge(job.getUid(), 1_000 * job.getCpuSecondsHeld(), Double::sum));
             token = page.getPage().getNextPageToken();
         } while (!token.isEmpty());
-        // After a step back, a job's hours may lie before its submission, by which the jobs of a period are found.
-        return model.hasSteppedBack() ? Optional.empty() : differs("usage of the jobs", reported, window, Job::getUid);
+        return differs("usage of the jobs", reported, window, Job::getUid);
     }
 
     /** Compares the time for which cores were held. Each allocation may be rounded by a millisecond at either end. */
@@ -150,9 +153,6 @@ public final class AccountRules {
 
     /** A nominated allocation counts only where nobody else holds its devices, and no device counts after it has vanished. */
     private Optional<String> losses(StateView view, Window window, String tenant) {
-        if (model.hasSteppedBack()) {
-            return Optional.empty();
-        }
         double reported = new LossReport(view, window.now(), window.start(), window.end(), uid -> 0)
                 .statement(tenant, 1)
                 .getCapacityDeviceHours();

@@ -81,7 +81,13 @@ final class SimClient {
     /** Calls back with the job if it was accepted. */
     void submit(Job job, Consumer<Job> then) {
         String tenant = Authorizer.DEFAULT_TENANT;
-        Job admitted = SimClasses.admitted(JobAdmission.admit(job, tenant, Roles.ANONYMOUS));
+        Job valid = SimClasses.admitted(JobAdmission.admit(job, tenant, Roles.ANONYMOUS));
+        Job admitted = world.leader()
+                .filter(any -> world.settings().has(SimFeature.CLASS_LIMITS)
+                        && job.getSpec().getJobClass().isEmpty())
+                .map(leader -> new SimClassLimits(world)
+                        .admitted(valid, leader.applyLoop().views().newest().state()))
+                .orElse(valid);
         ask(Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)), done -> {
             if (done.hasJob()) {
                 then.accept(done.getJob());

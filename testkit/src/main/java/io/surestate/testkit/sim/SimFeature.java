@@ -31,5 +31,7 @@ public enum SimFeature {
     /** Queued elements are changed alone, throttles change, and finished jobs and elements are requeued. */
     ELEMENT_CHANGES,
     /** Limits apply to external schedulers most of the time, and a quota and a reservation keep changing. */
-    EXTERNAL_LIMITS
+    EXTERNAL_LIMITS,
+    /** Jobs are admitted to classes with fixed limits, name several partitions, and take whole nodes. */
+    CLASS_LIMITS
 }

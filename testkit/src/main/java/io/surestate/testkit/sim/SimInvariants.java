@@ -17,6 +17,7 @@ import io.surestate.statemachine.state.ReadyReplicas;
 import io.surestate.testkit.check.AccountRules;
 import io.surestate.testkit.check.AppliedHistory;
 import io.surestate.testkit.check.BudgetRules;
+import io.surestate.testkit.check.ClassLimitRules;
 import io.surestate.testkit.check.EntryRules;
 import io.surestate.testkit.check.GateRules;
 import io.surestate.testkit.check.HoldRules;
@@ -214,6 +215,7 @@ final class SimInvariants {
                     expectNone(accounts.check(view, core.agents().telemetry()));
                 }
             }
+            expectNone(ClassLimitRules.problem(view.state()));
             List<String> problems = Conservation.problems(view.state());
             expect(problems.isEmpty(), "conservation at " + view.revision() + " on " + server + ": " + problems);
         }

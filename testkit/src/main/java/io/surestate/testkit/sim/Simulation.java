@@ -110,6 +110,9 @@ public final class Simulation {
         if (settings.has(SimFeature.SERVICES)) {
             new SimServices(world).begin();
         }
+        if (settings.has(SimFeature.CLASS_LIMITS)) {
+            new SimClassLimits(world).begin();
+        }
         if (settings.has(SimFeature.JOB_CLASSES)) {
             new SimClasses(world).begin();
         }

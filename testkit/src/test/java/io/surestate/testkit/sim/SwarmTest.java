@@ -52,6 +52,18 @@ class SwarmTest {
     }
 
     @Test
+    void nobodyHoldsMoreThanItsLimitsAndEveryAcceptedJobStarts() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, Integer.getInteger("limitSeeds", 4))
+                .mapToObj(seed ->
+                        SimSettings.of(seed).with(SimFeature.CLASS_LIMITS, SimFeature.ARRAYS, SimFeature.ELASTIC_GANGS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen).contains("class-accepted", "class-refused");
+    }
+
+    @Test
     @Tag("simulation")
     void everyFeatureIsUsedWithManyMoreSeeds() {
         Set<String> seen = new TreeSet<>();

@@ -48,7 +48,7 @@ final class FurtherChangeAdmission {
      * @param reviewed whether a submit hook has decided on the job's classes
      */
     static void complete(StateView view, Job job, AmendJob.Builder command, boolean reviewed) {
-        JobPatch.Builder changes = command.getChangesBuilder();
+        JobPatch.Builder changes = command.getChangesBuilder().clearClassChoices();
         Job.Builder draft = job.toBuilder();
         JobSpec.Builder spec = draft.getSpecBuilder()
                 .setNotBeforeMillis(changes.getNotBeforeMillis())
@@ -63,10 +63,12 @@ final class FurtherChangeAdmission {
             changes.setDependencies(dependencies(view, draft.build()));
         }
         if (changes.hasJobClass() || changes.hasQos()) {
-            spec.setJobClass(changes.hasJobClass() ? changes.getJobClass() : spec.getJobClass())
+            spec.setJobClass(changes.hasJobClass() ? changes.getJobClass() : JobClasses.named(job.getSpec()))
                     .setQos(changes.hasQos() ? changes.getQos() : spec.getQos());
             JobSpec classed = withClasses(view.state(), draft.build(), reviewed);
-            changes.setJobClass(classed.getJobClass()).setQos(classed.getQos());
+            changes.setJobClass(classed.getJobClass())
+                    .setQos(classed.getQos())
+                    .addAllClassChoices(classed.getClassChoicesList());
             if (classed.getTimeLimitMillis() != spec.getTimeLimitMillis()) {
                 command.setTimeLimitMillis(classed.getTimeLimitMillis());
             }

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.InitContainers;
+import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
 import io.surestate.api.StallPolicies;
 import io.surestate.api.TaskSizes;
@@ -67,6 +68,7 @@ public final class JobAdmission {
                 .setType(request.getType() == JobType.JOB_TYPE_UNSPECIFIED ? JobType.JOB_TYPE_BATCH : request.getType())
                 .setScheduler(scheduler)
                 .setRetry(retry(request.getRetry()))
+                .clearClassChoices()
                 .clearLabels()
                 .addAllLabels(LabelAdmission.labels(request.getLabelsList()))
                 .clearAnnotations()
@@ -236,6 +238,7 @@ public final class JobAdmission {
         Problems.range("tasks of all groups", tasks, 1, JobLimits.TASKS_PER_JOB_MAX);
         return request.stream()
                 .map(TaskSizes::asRequested)
+                .map(group -> JobClasses.asStated(group.toBuilder()).build())
                 .map(JobAdmission::group)
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.sizing.SizeLimits;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.state.ClusterState;
@@ -22,7 +23,7 @@ record ClusterSizeLimits(ClusterState state, Feasibility feasibility) implements
     public boolean fits(Job job) {
         Job.Builder asGranted = job.toBuilder();
         asGranted.getSpecBuilder().getGroupsBuilderList().forEach(TaskGroup.Builder::clearSizing);
-        return feasibility.refusal(state, asGranted.build()).isEmpty();
+        return feasibility.refusal(state, asGranted.build()).isEmpty() && ClassAdmission.allowsSize(state, job);
     }
 
     /** The largest node's memory, halved until all tasks fit with it. */

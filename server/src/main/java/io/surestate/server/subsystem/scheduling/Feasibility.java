@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.scheduling;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.Countable;
@@ -9,17 +10,21 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
 import io.surestate.scheduler.cluster.UnitsReason;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.filter.OversizedNodesFilter;
+import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobClassLookup;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import java.util.LinkedHashMap;
@@ -46,12 +51,14 @@ public final class Feasibility {
 
     private Map<String, JobClass> classes = Map.of();
 
-    private final Map<JobSpec, Boolean> feasible = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<Request, Boolean> feasible = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<JobSpec, Boolean> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Request, Boolean> eldest) {
             return size() > KNOWN_MAX;
         }
     };
+
+    private record Request(JobSpec needs, Set<String> oversized) {}
 
     /** The scheduler is used for this alone. */
     public Feasibility(Scheduler scheduler) {
@@ -60,6 +67,12 @@ public final class Feasibility {
 
     /** Why the job can never run on what is registered; empty = it can, nothing is registered yet, or others place it. */
     public Optional<Refused> refusal(ClusterState state, Job job) {
+        return refusalInPartition(state, job)
+                .filter(first -> JobClasses.alternatives(job, JobClassLookup.all(state)).stream()
+                        .allMatch(other -> refusalInPartition(state, other).isPresent()));
+    }
+
+    private Optional<Refused> refusalInPartition(ClusterState state, Job job) {
         Optional<Refused> noPool = unknownPool(state, job.getSpec());
         if (noPool.isPresent()) {
             return noPool;
@@ -78,6 +91,7 @@ public final class Feasibility {
             return Optional.of(
                     Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, "job: " + UnitsReason.of(state.meta(), requested)));
         }
+        Request request = new Request(requested, JobGrant.of(state, job).oversized());
         synchronized (lock) {
             List<Countable> now = state.meta().getCountablesList();
             Map<String, JobClass> classesNow = ResourceKinds.JOB_CLASS.in(state);
@@ -86,18 +100,29 @@ public final class Feasibility {
                 classes = classesNow;
                 counted = now;
             }
-            if (feasible.containsKey(requested)) {
+            if (feasible.containsKey(request)) {
                 return Optional.empty();
             }
             Schedule schedule = scheduler.place(
-                    PlacementViews.empty(state), List.of(new PendingGang("job", 1, 1, variants, List.of(), true)));
+                    PlacementViews.empty(state),
+                    List.of(new PendingGang(
+                            "job",
+                            1,
+                            1,
+                            variants,
+                            List.of(),
+                            true,
+                            AvoidedNodes.NONE.withOversized(request.oversized()))));
             if (schedule.plan().getGangsCount() > 0) {
-                feasible.put(requested, true);
+                feasible.put(request, true);
                 return Optional.empty();
             }
             return Optional.of(Refused.of(
                     ErrorCode.ERROR_CODE_UNSATISFIABLE,
                     "job: does not fit even on an empty cluster: "
+                            + (request.oversized().isEmpty()
+                                    ? ""
+                                    : new OversizedNodesFilter(request.oversized()).reason() + "; on the other nodes, ")
                             + schedule.reasons().get("job")
                             + " (expected: a smaller request, or --allow-future to wait for such hardware)"));
         }
