@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** Checks a cluster ({@code ssctl doctor}). */
 @Command(
         description =
-                "Check the cluster's quorum, versions, clocks, certificates, disks, backups and the nodes that jobs fail on, and say what to do.",
+                "Check the cluster's quorum, versions, clocks, certificates, disks, backups, the nodes that jobs fail on and who can raise a priority, and say what to do.",
         footer = {
             "",
             "It needs the role operator or admin, and works without a quorum. It exits with 1 if it finds an ERROR.",
@@ -52,7 +52,10 @@ public final class Doctor extends ClusterCommand {
         bundle.ifPresent(Doctor::requireWritable);
         Observations seen = Observations.read(session, context.time());
         List<Finding> findings = Stream.of(
-                        ClusterChecks.of(seen), ServerChecks.of(seen), FailureChecks.of(session, seen))
+                        ClusterChecks.of(seen),
+                        ServerChecks.of(seen),
+                        FailureChecks.of(session, seen),
+                        PriorityChecks.of(session, seen))
                 .flatMap(List::stream)
                 .toList();
         String text = findings.stream().map(Finding::text).collect(Collectors.joining());

@@ -77,6 +77,11 @@ public final class Authorizer {
                 && !Callers.current().equals(Callers.ANONYMOUS);
     }
 
+    /** Returns whether the caller is known to run the cluster, and so may lift its rules for a job. */
+    public static boolean isJobOperator() {
+        return isAuthenticatedAdmin() || isLoginOperator(Callers.current());
+    }
+
     /** For an answer that depends on the objects of all tenants. */
     public static void requireAllTenants(String action) {
         if (!tenantFilter("").isEmpty()) {

@@ -8,11 +8,13 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Termination;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
+import io.surestate.command.Warnings;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.JobWaiter;
 import io.surestate.command.input.GeneratedName;
@@ -90,13 +92,14 @@ public final class SlurmSubmission {
 
     private Job submit(Job.Builder job, SlurmOptions options) {
         boolean testOnly = options.has("test-only");
-        Job admitted = session.call(
-                        JobsGrpc.getSubmitJobMethod(),
-                        SubmitJobRequest.newBuilder()
-                                .setHeader(session.header("").toBuilder().setValidateOnly(testOnly))
-                                .setJob(job)
-                                .build())
-                .getJob();
+        SubmitJobResponse reply = session.call(
+                JobsGrpc.getSubmitJobMethod(),
+                SubmitJobRequest.newBuilder()
+                        .setHeader(session.header("").toBuilder().setValidateOnly(testOnly))
+                        .setJob(job)
+                        .build());
+        Warnings.print(context, reply.getWarningsList());
+        Job admitted = reply.getJob();
         if (admitted.getSpec().getNotifyCount()
                 < SlurmMail.requested(job.getSpec()).size()) {
             context.err()

@@ -218,6 +218,12 @@ public final class FeatureLevels {
     /** A class can give whole nodes, and a plan can start a job in another of the partitions that it names. */
     public static final int CLASS_CHOICES = 11;
 
+    /** An operator can raise the priority of a job above the limit of its tenant. */
+    public static final int OPERATOR_PRIORITY = 11;
+
+    /** A class limit on nodes counts one that several tasks share once, also for external schedulers. */
+    public static final int SHARED_NODES_COUNT_ONCE = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

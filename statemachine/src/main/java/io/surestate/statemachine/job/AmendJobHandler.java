@@ -53,9 +53,10 @@ public final class AmendJobHandler {
             return Optional.of(LiveJobs.illegal(job, "a job that is not ending"));
         }
         TenantLimits limits = txn.state().policy().limits(job.getTenant());
-        Optional<Outcome> priority = command.hasPriority()
-                ? SubmissionLimits.priorityRefusal(limits, job, command.getPriority())
-                : Optional.empty();
+        Optional<Outcome> priority =
+                command.hasPriority() && !(command.getMayRaise() && txn.hasLevel(FeatureLevels.OPERATOR_PRIORITY))
+                        ? SubmissionLimits.priorityRefusal(limits, job, command.getPriority())
+                        : Optional.empty();
         return priority.isPresent() || !command.hasTimeLimitMillis()
                 ? priority
                 : SubmissionLimits.timeLimitRefusal(limits, job, command.getTimeLimitMillis())

@@ -4,12 +4,15 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.Quotas;
 import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Tenant;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.QuotaTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,14 +59,15 @@ final class QuotaCheck {
                 return;
             }
         }
-        for (Account account : job.map(one -> classAccounts(state, one)).orElse(List.of())) {
+        for (Account account :
+                job.map(one -> classAccounts(state, one, request)).orElse(List.of())) {
             if (!account.admits(request, ConflictKind.CONFLICT_KIND_CLASS_LIMIT, conflicts)) {
                 return;
             }
         }
     }
 
-    private static List<Account> classAccounts(ClusterState state, Job job) {
+    private static List<Account> classAccounts(ClusterState state, Job job, Quantities request) {
         List<Account> accounts = new ArrayList<>();
         for (String name : JobClasses.of(job.getSpec())) {
             JobClass rules = state.resources()
@@ -71,10 +75,29 @@ final class QuotaCheck {
                     .getOrDefault(name, JobClass.getDefaultInstance());
             for (JobClasses.Scope scope : JobClasses.Scope.values()) {
                 String holder = scope.holder(name, job);
-                accounts.add(new Account(holder, state.quotas().ofHolder(holder), ClassLimit.max(scope.limits(rules))));
+                Map<String, Long> max = ClassLimit.max(scope.limits(rules));
+                Quantities total = state.quotas().ofHolder(holder);
+                // The table counts tasks. Only if those are too many does it matter which of them share a node.
+                boolean tooMany = request.clamped(ClassLimit.NODES) > 0
+                        && total.clamped(ClassLimit.NODES) > max.getOrDefault(ClassLimit.NODES, Long.MAX_VALUE);
+                if (tooMany && state.meta().getFeatureLevel() >= FeatureLevels.SHARED_NODES_COUNT_ONCE) {
+                    total = ClassLimit.counted(ClassLimit.withoutNodes(total), nodesOf(state, name, scope, holder), 0);
+                }
+                accounts.add(new Account(holder, total, max));
             }
         }
         return accounts;
+    }
+
+    private static long nodesOf(ClusterState state, String jobClass, JobClasses.Scope scope, String holder) {
+        return state.nodes().stream()
+                .filter(node -> node.allocations().stream()
+                        .filter(held -> held.hasTask() && held.getState() != AllocationState.ALLOCATION_STATE_RELEASING)
+                        .flatMap(held -> state.job(held.getTask().getJobUid()).stream())
+                        .map(JobEntry::job)
+                        .anyMatch(job -> JobClasses.of(job.getSpec()).contains(jobClass)
+                                && scope.holder(jobClass, job).equals(holder)))
+                .count();
     }
 
     /** @param total its usage with the gang */

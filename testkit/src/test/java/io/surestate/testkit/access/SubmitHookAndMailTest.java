@@ -22,6 +22,10 @@ class SubmitHookAndMailTest {
             cd "${0%/*}"
             request=$(cat)
             case $request in *'"name":"stuck"'*) touch entered; until [ -e released ]; do sleep 0.1; done ;; esac
+            case $request in
+              *'"priority":9'*) echo '{"allow": false, "message": "not so fast"}'; exit ;;
+              *'"name":"moved"'*) echo '{"allow": true, "warning": "charged to speech", "amend": {"tenant": "speech"}}'; exit ;;
+            esac
             if [ -e closed ]; then echo '{"allow": false, "message": "closed today"}'
             else echo '{"allow": true, "amend": {"timeLimitSeconds": 420}}'; fi
             """;
@@ -76,6 +80,45 @@ class SubmitHookAndMailTest {
             assertThat(cluster.ssctl(alice, "job run --dry-run -- true").err()).contains("closed today");
             assertThat(run(cluster, alice, submit)).contains("first");
             run(cluster, cluster.bootstrapToken, "job run --hold --class none -- true");
+        }
+    }
+
+    @Test
+    void theHookSeesUpdatesAndOnlyAnOperatorRaisesAPriority() throws Exception {
+        try (SecuredCluster cluster = start()) {
+            String alice = cluster.token("alice --tenant vision");
+            String root = cluster.bootstrapToken;
+            String one = run(cluster, alice, "slurm sbatch --parsable --hold --wrap true");
+            String two = run(cluster, alice, "slurm sbatch --parsable --hold --wrap true");
+
+            assertThat(cluster.ssctl(alice, "job update " + one + " --priority 9")
+                            .err())
+                    .contains("not so fast");
+            assertThat(cluster.ssctl(alice, "slurm scontrol update JobId=" + one + "," + two + " TimeLimit=60")
+                            .err())
+                    .contains("has amended the update");
+            run(cluster, alice, "slurm scontrol update JobId=" + two + " TimeLimit=5");
+            assertThat(run(cluster, alice, "slurm squeue -h -S i -o %l").lines())
+                    .containsExactly("7:00", "5:00");
+
+            Path rules = Files.writeString(
+                    directory.resolve("rules.yaml"), "tenant: {name: vision, members: {groups: [vision]}}");
+            run(cluster, root, "apply -f " + rules);
+            assertThat(cluster.ssctl(root, "doctor").out()).contains("any member of vision can raise");
+            run(cluster, root, "apply -f " + Files.writeString(rules, "settings: {tenantLimits: {maxPriority: 0}}"));
+            assertThat(cluster.ssctl(root, "doctor").out()).doesNotContain("can raise");
+            assertThat(cluster.ssctl(alice, "job update " + one + " --priority 5")
+                            .err())
+                    .contains("maxPriority");
+            run(cluster, root, "job update " + one + " --priority 9");
+
+            assertThat(cluster.ssctl(alice, "job run --hold --name moved -- true")
+                            .err())
+                    .contains("vision, the tenant of alice");
+            assertThat(cluster.ssctl(root, "job run --hold --name moved -- true")
+                            .err())
+                    .contains("charged to speech");
+            assertThat(run(cluster, root, "job list --tenant speech")).contains("moved");
         }
     }
 

@@ -14,6 +14,7 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.queue.ExplanationView;
 import io.surestate.client.SurestateException;
@@ -87,14 +88,14 @@ record Submission(Job job, boolean defaultMemory) {
                         .setMemoryBytes(memory);
             }
             try {
-                Job admitted = session.call(JobsGrpc.getSubmitJobMethod(), request.build())
-                        .getJob();
+                SubmitJobResponse reply = session.call(JobsGrpc.getSubmitJobMethod(), request.build());
+                reply.getWarningsList().forEach(submitter::warn);
                 if (choice > 0) {
                     submitter.warn("the nodes are too small for the default memory; each task gets "
                             + Quantity.formatBytes(memory));
                 }
                 IneffectiveRequests.warnings(job.getSpec()).forEach(submitter::warn);
-                return admitted;
+                return reply.getJob();
             } catch (SurestateException refused) {
                 if (!defaultMemory
                         || refused.code() != ErrorCode.ERROR_CODE_UNSATISFIABLE

@@ -34,10 +34,8 @@ import java.util.function.Function;
 
 /**
  * Answers CancelJobs and UpdateJobs. Each job is admitted as in a request of its own, and all are changed by one command. Thread-safe.
- *
- * @param reviewed says whether the cluster has a submit hook
  */
-record BulkChanges(Mutations mutations, ChangePropagation propagation, boolean reviewed) {
+record BulkChanges(Mutations mutations, ChangePropagation propagation, UpdateReviews reviews) {
     /** Admits the change of one job in a view. It may throw {@link Refused}. */
     private interface Admission extends Function<StateView, JobChange.Builder> {}
 
@@ -94,29 +92,47 @@ record BulkChanges(Mutations mutations, ChangePropagation propagation, boolean r
     CompletableFuture<ChangeJobsResponse> update(UpdateJobsRequest request) {
         JobScope scope = JobScope.of(request.getHeader().getTenant());
         Problems.range("updates", request.getUpdatesCount(), 1, ApiLimits.JOBS_PER_REQUEST_MAX);
+        if (request.getUpdatesList().stream().anyMatch(UpdateJobRequest::hasHeader)) {
+            throw Problems.invalid("updates.header: set (expected: only the header of the whole request)");
+        }
+        return reviews.review(
+                JobsGrpc.getUpdateJobsMethod(),
+                request,
+                request.getHeader(),
+                request.getUpdatesList(),
+                verdicts -> update(request, scope, verdicts));
+    }
+
+    private CompletableFuture<ChangeJobsResponse> update(
+            UpdateJobsRequest request, JobScope scope, List<UpdateReviews.Verdict> verdicts) {
         List<Admission> changes = new ArrayList<>();
         List<ChangePropagation.Step> steps = new ArrayList<>();
-        for (UpdateJobRequest update : request.getUpdatesList()) {
-            if (update.hasHeader()) {
-                throw Problems.invalid("updates.header: set (expected: only the header of the whole request)");
-            }
-            changes.add(view -> change(view, scope, update));
+        for (UpdateReviews.Verdict verdict : verdicts) {
+            changes.add(view -> change(view, scope, verdict));
             steps.add(propagation.update(
-                    update.toBuilder().setHeader(request.getHeader()).build()));
+                    verdict.update().toBuilder().setHeader(request.getHeader()).build()));
         }
         // The reply of a forwarded request is complete, since the leader has taken the steps.
         AtomicBoolean committedHere = new AtomicBoolean();
         return submit(JobsGrpc.getUpdateJobsMethod(), request, scope, changes, done -> {
                     committedHere.set(true);
-                    return reply(done);
+                    ChangeJobsResponse.Builder reply = reply(done).toBuilder();
+                    for (int i = 0; i < reply.getResultsCount(); i++) {
+                        reply.getResultsBuilder(i)
+                                .addAllWarnings(verdicts.get(i).warnings());
+                    }
+                    return reply.build();
                 })
                 .thenCompose(reply ->
                         committedHere.get() ? propagate(reply, steps) : CompletableFuture.completedFuture(reply));
     }
 
-    private JobChange.Builder change(StateView view, JobScope scope, UpdateJobRequest update) {
+    private static JobChange.Builder change(StateView view, JobScope scope, UpdateReviews.Verdict verdict) {
+        verdict.refusal().ifPresent(refused -> {
+            throw refused;
+        });
         Envelope.Builder command =
-                ChangeAdmission.update(update, reviewed).apply(view, target(view, scope, update.getJob()));
+                verdict.apply(view, target(view, scope, verdict.update().getJob()));
         return command.hasAmendJob()
                 ? JobChange.newBuilder().setAmend(command.getAmendJob())
                 : JobChange.newBuilder().setUpdate(command.getUpdateJob());

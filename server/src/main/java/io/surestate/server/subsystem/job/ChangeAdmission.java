@@ -29,10 +29,15 @@ final class ChangeAdmission {
     private ChangeAdmission() {}
 
     /** Makes the command for a job that was looked up in this view. May throw {@link Refused}. */
-    interface Command extends BiFunction<StateView, JobTarget, Envelope.Builder> {}
+    interface Command extends BiFunction<StateView, JobTarget, Envelope.Builder> {
+        /** Returns why the command is not proposed, unless its request was decided before. */
+        default Optional<Refused> refusal() {
+            return Optional.empty();
+        }
+    }
 
-    /** @param reviewed whether the cluster has a submit hook */
-    static Command update(UpdateJobRequest request, boolean reviewed) {
+    /** @param unreviewed whether the cluster has a submit hook that has not seen this update */
+    static Command update(UpdateJobRequest request, boolean unreviewed) {
         if (!request.hasTimeLimitMillis() && !request.hasPriority() && !request.hasChanges()) {
             UpdateJob.Builder hold = UpdateJob.newBuilder();
             if (request.hasHeld()) {
@@ -42,6 +47,7 @@ final class ChangeAdmission {
                     .setUpdateJob(hold.setTenant(target.tenant()).setJob(target.job()));
         }
         AmendJob.Builder command = AmendJob.newBuilder()
+                .setMayRaise(Authorizer.isJobOperator())
                 .setMayExtend(Callers.current().getRole() == Role.ROLE_ADMIN
                         || Authorizer.isLoginOperator(Callers.current()));
         if (request.hasHeld()) {
@@ -76,7 +82,7 @@ final class ChangeAdmission {
                     throw Problems.invalid("changes: set (expected: none from a peer region)");
                 }
                 Job job = new JobScope(target.tenant(), false).require(view, target.job());
-                FurtherChangeAdmission.complete(view, job, amend.setJob(job.getUid()), reviewed);
+                FurtherChangeAdmission.complete(view, job, amend.setJob(job.getUid()), unreviewed);
             }
             return Envelope.newBuilder().setAmendJob(amend);
         };

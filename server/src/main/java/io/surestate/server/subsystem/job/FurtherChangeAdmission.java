@@ -45,9 +45,9 @@ final class FurtherChangeAdmission {
     /**
      * Completes the command with the uids of its dependencies, and with both classes.
      *
-     * @param reviewed whether a submit hook has decided on the job's classes
+     * @param unreviewed whether a submit hook has decided on the job's classes and has not seen their change
      */
-    static void complete(StateView view, Job job, AmendJob.Builder command, boolean reviewed) {
+    static void complete(StateView view, Job job, AmendJob.Builder command, boolean unreviewed) {
         JobPatch.Builder changes = command.getChangesBuilder().clearClassChoices();
         Job.Builder draft = job.toBuilder();
         JobSpec.Builder spec = draft.getSpecBuilder()
@@ -65,7 +65,7 @@ final class FurtherChangeAdmission {
         if (changes.hasJobClass() || changes.hasQos()) {
             spec.setJobClass(changes.hasJobClass() ? changes.getJobClass() : JobClasses.named(job.getSpec()))
                     .setQos(changes.hasQos() ? changes.getQos() : spec.getQos());
-            JobSpec classed = withClasses(view.state(), draft.build(), reviewed);
+            JobSpec classed = withClasses(view.state(), draft.build(), unreviewed);
             changes.setJobClass(classed.getJobClass())
                     .setQos(classed.getQos())
                     .addAllClassChoices(classed.getClassChoicesList());
@@ -75,12 +75,12 @@ final class FurtherChangeAdmission {
         }
     }
 
-    private static JobSpec withClasses(ClusterState state, Job job, boolean reviewed) {
+    private static JobSpec withClasses(ClusterState state, Job job, boolean unreviewed) {
         if (Callers.current().getRole() != Role.ROLE_ADMIN
-                && (reviewed || job.getSpec().getJobClass().equals(JobClasses.NONE))) {
+                && (unreviewed || job.getSpec().getJobClass().equals(JobClasses.NONE))) {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-                    reviewed
+                    unreviewed
                             ? "class or qos: changed (expected: only by an admin, since the cluster has a submit hook)"
                             : "class: none (expected: only from an admin)");
         }

@@ -14,7 +14,6 @@ import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.request.Mutations;
-import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.submithook.Review;
 import io.surestate.server.subsystem.submithook.SubmitHook;
 import java.util.Optional;
@@ -30,7 +29,7 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                         : request.getHeader().getTenant());
         Job admitted = JobSubmissions.admit(request.getJob(), tenant, caller);
         if (hook.isEmpty() || admitted.getSpec().getJobClass().equals(JobClasses.NONE)) {
-            return commit(request, Review.allowed(admitted));
+            return commit(request, tenant, Review.allowed(admitted));
         }
         if (!leader.leading()) {
             return leader.unary(JobsGrpc.getSubmitJobMethod(), request);
@@ -39,15 +38,23 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                 Names.requestIdProblem("header.requestId", request.getHeader().getRequestId()));
         return hook.get()
                 .review(admitted, caller, request.getHeader())
-                .thenCompose(Callers.bound(review -> commit(
-                        request,
-                        review.job().equals(admitted)
-                                ? review
-                                : Review.allowed(JobSubmissions.admit(review.job(), tenant, caller)))));
+                .thenCompose(Callers.bound(review ->
+                        commit(request, tenant, review.job().equals(admitted) ? review : readmitted(review, caller))));
     }
 
-    /** The hook's refusal counts only for a request that was not decided before, so that a retry gets the first outcome. */
-    private CompletableFuture<SubmitJobResponse> commit(SubmitJobRequest request, Review review) {
+    /** The hook can move a job only to a tenant that its user could have named. */
+    private static Review readmitted(Review review, Identity caller) {
+        Job job = JobSubmissions.admit(
+                review.job(), Authorizer.tenant(review.job().getTenant()), caller);
+        return new Review(job, review.refusal(), review.warnings());
+    }
+
+    /**
+     * The hook's refusal counts only for a request that was not decided before, so that a retry gets the first outcome.
+     *
+     * @param tenant is the one that the caller named, under which it will ask for the outcome
+     */
+    private CompletableFuture<SubmitJobResponse> commit(SubmitJobRequest request, String tenant, Review review) {
         Job job = review.job();
         return mutations.submit(
                 JobsGrpc.getSubmitJobMethod(),
@@ -55,22 +62,24 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                 view -> JobTarget.dependenciesAreLive(view, job) && !StagingAdmission.hasInputs(job),
                 view -> submission(
                         request,
+                        tenant,
                         review.refusal().isPresent() ? job : submissions.completed(view, job),
-                        review.refusal()));
+                        review));
     }
 
     private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(
-            SubmitJobRequest request, Job job, Optional<Refused> refusal) {
+            SubmitJobRequest request, String tenant, Job job, Review review) {
         return new Mutations.Mutation<>(
                 JobsGrpc.getSubmitJobMethod(),
                 request,
-                job.getTenant(),
+                tenant,
                 Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(job)),
-                view -> refusal.or(() -> submissions.refusal(view, job, request.getAllowFuture())),
+                view -> review.refusal().or(() -> submissions.refusal(view, job, request.getAllowFuture())),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.
                         .setJob(done.revision() == 0 ? job : done.outcome().getJob())
                         .setRevision(done.revision())
+                        .addAllWarnings(review.warnings())
                         .build());
     }
 }

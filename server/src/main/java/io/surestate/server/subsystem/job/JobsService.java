@@ -66,6 +66,7 @@ import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.subsystem.submithook.SubmitHook;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -82,6 +83,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final ExecRelay execs;
     private final JobListing listing;
     private final BulkChanges bulk;
+    private final UpdateReviews reviews;
     private final JobWaits waits;
     private final JobSubmitter submitter;
     private final PullProgress pulls;
@@ -115,7 +117,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         this.leader = api.leader();
         this.waits = new JobWaits(scheduling::waitReason);
         this.listing = new JobListing(api, waits);
-        this.bulk = new BulkChanges(mutations, propagation, hook.isPresent());
+        this.reviews = new UpdateReviews(hook, reads, leader);
+        this.bulk = new BulkChanges(mutations, propagation, reviews);
     }
 
     @Override
@@ -140,6 +143,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     scope.tenant(),
                     envelope,
                     view -> target.refusal()
+                            .or(command::refusal)
                             .or(() -> ChangeAdmission.reachesOtherRegions(view, envelope)
                                     ? Optional.empty()
                                     : scope.find(view, id).flatMap(RemoteJobs::refusal))
@@ -213,13 +217,24 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         Replies.mutation(
                 request,
                 caller,
-                () -> update(
+                () -> reviews.review(
+                        JobsGrpc.getUpdateJobMethod(),
+                        request,
+                        request.getHeader(),
+                        List.of(request),
+                        verdicts -> update(request, verdicts.get(0))));
+    }
+
+    private CompletableFuture<UpdateJobResponse> update(UpdateJobRequest request, UpdateReviews.Verdict verdict) {
+        return update(
                         JobsGrpc.getUpdateJobMethod(),
                         request,
                         request.getHeader(),
                         request.getJob(),
-                        ChangeAdmission.update(request, submitter.hook().isPresent()),
-                        propagation.update(request)));
+                        verdict,
+                        propagation.update(verdict.update()))
+                .thenApply(reply ->
+                        reply.toBuilder().addAllWarnings(verdict.warnings()).build());
     }
 
     @Override

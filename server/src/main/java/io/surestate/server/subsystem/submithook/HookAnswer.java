@@ -2,18 +2,21 @@ package io.surestate.server.subsystem.submithook;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.surestate.api.Names;
+import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.server.error.Refused;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads the answer of a submit hook. Throws {@link IllegalArgumentException} for one that breaks the protocol. Pure. */
 final class HookAnswer {
     private static final int MESSAGE_CHARS_MAX = 1_000;
-    private static final Set<String> KEYS = Set.of("allow", "message", "amend");
+    private static final Set<String> KEYS = Set.of("allow", "message", "warning", "amend");
 
     private HookAnswer() {}
 
@@ -22,7 +25,8 @@ final class HookAnswer {
             throw new IllegalArgumentException(
                     "allow: absent or no boolean (expected: only a JSON object on standard output, with allow true or false)");
         }
-        answer.fieldNames().forEachRemaining(key -> require(KEYS.contains(key), key, "allow, message or amend"));
+        answer.fieldNames()
+                .forEachRemaining(key -> require(KEYS.contains(key), key, "allow, message, warning or amend"));
         if (!answer.path("allow").asBoolean()) {
             return Review.refused(
                     job,
@@ -34,17 +38,32 @@ final class HookAnswer {
         JsonNode amend = answer.path("amend");
         require(amend.isMissingNode() || amend.isObject(), "amend", "an object");
         Job.Builder amended = job.toBuilder();
-        amend.properties().forEach(change -> apply(change.getKey(), change.getValue(), amended.getSpecBuilder()));
-        return Review.allowed(amended.build());
+        amend.properties().forEach(change -> apply(change.getKey(), change.getValue(), amended));
+        JsonNode warning = answer.path("warning");
+        String said = warning.isMissingNode() || warning.isNull() ? "" : oneLine(text("warning", warning));
+        return new Review(amended.build(), Optional.empty(), said.isEmpty() ? List.of() : List.of(said));
     }
 
-    private static void apply(String key, JsonNode value, JobSpec.Builder spec) {
+    private static void apply(String key, JsonNode value, Job.Builder job) {
+        JobSpec.Builder spec = job.getSpecBuilder();
         String field = "amend." + key;
         switch (key) {
             case "class" -> spec.setJobClass(text(field, value));
             case "qos" -> spec.setQos(text(field, value));
             case "timeLimitSeconds" -> spec.setTimeLimitMillis(1_000L * number(field, value));
             case "priority" -> spec.setPriority(number(field, value));
+            case "tenant" -> job.setTenant(text(field, value));
+            case "cpuMillicores" ->
+                spec.getGroupsBuilderList()
+                        .forEach(group -> group.getResourcesBuilder().setCpuMillicores(number(field, value)));
+            case "memoryBytes" -> {
+                require(value.isIntegralNumber() && value.canConvertToLong(), field, "a whole number");
+                spec.getGroupsBuilderList().forEach(group -> setMemory(group, value.asLong()));
+            }
+            case "exclusive" -> {
+                require(value.isBoolean(), field, "true or false");
+                spec.getGroupsBuilderList().forEach(group -> setExclusive(group, value.asBoolean()));
+            }
             case "addNodeSelector" -> {
                 require(value.isArray(), field, "a list of conditions");
                 value.forEach(condition ->
@@ -60,7 +79,35 @@ final class HookAnswer {
                         .forEach(label ->
                                 spec.addLabelsBuilder().setKey(label.getKey()).setValue(text(field, label.getValue())));
             }
-            default -> require(false, field, "class, qos, timeLimitSeconds, priority, addNodeSelector or addLabels");
+            default ->
+                require(
+                        false,
+                        field,
+                        "class, qos, tenant, timeLimitSeconds, priority, cpuMillicores, memoryBytes, exclusive, addNodeSelector or addLabels");
+        }
+    }
+
+    /** Scripts size themselves by the variables in which sbatch has repeated the request, so those follow. */
+    private static void setMemory(TaskGroup.Builder group, long bytes) {
+        group.getResourcesBuilder().setMemoryBytes(bytes);
+        List<EnvVar> others = group.getEnvList().stream()
+                .filter(variable -> !variable.getName().startsWith("SLURM_MEM_PER_"))
+                .toList();
+        if (others.size() < group.getEnvCount()) {
+            group.clearEnv()
+                    .addAllEnv(others)
+                    .addEnvBuilder()
+                    .setName("SLURM_MEM_PER_NODE")
+                    .setValue(Long.toString(bytes >> 20));
+        }
+    }
+
+    /** A whole node includes its devices, as with sbatch --exclusive. */
+    private static void setExclusive(TaskGroup.Builder group, boolean exclusive) {
+        group.setExclusive(exclusive)
+                .setAllDevices(exclusive && group.getResources().getDeviceLinkBitsPerSecond() == 0);
+        if (exclusive) {
+            group.getResourcesBuilder().clearNumaAligned();
         }
     }
 

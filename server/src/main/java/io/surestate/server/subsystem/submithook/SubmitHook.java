@@ -9,7 +9,9 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.subsystem.ServerContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,13 +53,24 @@ public final class SubmitHook {
 
     /** Asks the hook about a job that is validated, but lacks the defaults of its classes and tenant. */
     public CompletableFuture<Review> review(Job job, Identity caller, RequestHeader header) {
+        return review(job, "submit", header.getRequestId(), HookInput.of(job, caller, header.getValidateOnly()));
+    }
+
+    public SubmitHookConfig.Updates updates() {
+        return config.updates();
+    }
+
+    /** Asks the hook about a job as an update would leave it. */
+    public CompletableFuture<Review> reviewUpdate(
+            Job changed, List<String> fields, Identity caller, RequestHeader header) {
+        Map<String, Object> input = new TreeMap<>(HookInput.of(changed, caller, header.getValidateOnly()));
+        input.put("changed", fields);
+        return review(changed, "update", header.getRequestId() + "-" + changed.getUid(), input);
+    }
+
+    private CompletableFuture<Review> review(Job job, String event, String key, Map<String, Object> input) {
         long queued = monotonicNanos.getAsLong();
-        Hook.Call call = new Hook.Call(
-                "submit",
-                header.getRequestId(),
-                Hook.NO_LOCK,
-                HookInput.of(job, caller, header.getValidateOnly()),
-                Map.of());
+        Hook.Call call = new Hook.Call(event, key, Hook.NO_LOCK, input, Map.of());
         try {
             return CompletableFuture.supplyAsync(
                     () -> monotonicNanos.getAsLong() - queued > WAIT_MAX.toNanos() ? busy(job) : run(job, call),

@@ -1,9 +1,11 @@
 package io.surestate.server.subsystem.submithook;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
@@ -56,7 +58,7 @@ class SubmitHookTest {
     }
 
     private Review review(Path program) {
-        return review(new SubmitHookConfig(program, PATIENT, false), Runnable::run);
+        return review(new SubmitHookConfig(program, PATIENT, false, null), Runnable::run);
     }
 
     private static String message(Review review) {
@@ -101,6 +103,26 @@ class SubmitHookTest {
     }
 
     @Test
+    void theHookAmendsAmountsAndTheTenantAndWarns() throws IOException {
+        group.addEnvBuilder().setName("SLURM_MEM_PER_CPU").setValue("100");
+
+        Review review = review(script("""
+                echo '{"allow": true, "message": "unused", "warning": "rounded up", "amend":
+                  {"cpuMillicores": 8000, "memoryBytes": 8589934592, "exclusive": true, "tenant": "speech"}}'
+                """));
+
+        TaskGroup amended = review.job().getSpec().getGroups(0);
+        assertThat(review.warnings()).containsExactly("rounded up");
+        assertThat(review.job().getTenant()).isEqualTo("speech");
+        assertThat(amended.getResources().getCpuMillicores()).isEqualTo(8_000);
+        assertThat(amended.getResources().getMemoryBytes()).isEqualTo(8L << 30);
+        assertThat(amended.getExclusive() && amended.getAllDevices()).isTrue();
+        assertThat(amended.getEnvList())
+                .extracting(EnvVar::getName, EnvVar::getValue)
+                .containsExactly(tuple("SLURM_MEM_PER_NODE", "8192"));
+    }
+
+    @Test
     void aMessageCannotControlATerminal() throws IOException {
         Review review = review(script("printf %s '{\"allow\": false, \"message\": \"no\\u001b[2J\\nway\"}'"));
 
@@ -122,22 +144,22 @@ class SubmitHookTest {
         assertThat(message(review(script(text))))
                 .startsWith("submit hook: failed")
                 .doesNotContain("PRIVATE");
-        assertThat(review(new SubmitHookConfig(script(text), PATIENT, true), Runnable::run))
+        assertThat(review(new SubmitHookConfig(script(text), PATIENT, true, null), Runnable::run))
                 .isEqualTo(Review.allowed(job.build()));
         assertThat(results).containsExactly("failed", "failed");
     }
 
     @Test
     void aHookThatHangsFails() throws IOException {
-        Review review =
-                review(new SubmitHookConfig(script("exec sleep 600"), Duration.ofMillis(100), false), Runnable::run);
+        Review review = review(
+                new SubmitHookConfig(script("exec sleep 600"), Duration.ofMillis(100), false, null), Runnable::run);
 
         assertThat(message(review)).startsWith("submit hook: failed");
     }
 
     @Test
     void anOverloadIsNoWayPastTheHook() throws IOException {
-        SubmitHookConfig lenient = new SubmitHookConfig(script("echo '{\"allow\": true}'"), PATIENT, true);
+        SubmitHookConfig lenient = new SubmitHookConfig(script("echo '{\"allow\": true}'"), PATIENT, true, null);
 
         Review late = review(lenient, work -> {
             nanos += SubmitHook.WAIT_MAX.toNanos() + 1;
