@@ -23,18 +23,22 @@ final class PriorityChecks {
 
     /** Returns no finding if the server has no leader to ask. */
     static List<Finding> of(Session session, Observations seen) {
-        if (seen.status().getLeaderId().isEmpty()
-                || seen.status().getMeta().getSettings().getTenantLimits().hasMaxPriority()) {
+        if (seen.status().getLeaderId().isEmpty()) {
             return List.of();
         }
         try {
             List<ConfigResource> resources = session.call(
                             ConfigurationGrpc.getListResourcesMethod(),
                             ListResourcesRequest.newBuilder()
+                                    .addKinds("settings")
                                     .addKinds("tenant")
                                     .addKinds("jobclass")
                                     .build())
                     .getResourcesList();
+            if (resources.stream()
+                    .anyMatch(one -> one.getSettings().getTenantLimits().hasMaxPriority())) {
+                return List.of();
+            }
             return of(
                     resources.stream()
                             .filter(ConfigResource::hasTenant)

@@ -195,7 +195,7 @@ class LedgerLimitsTest {
         Set<String> kinds = new TreeSet<>();
         QuotaAccounts accounts = tracker.rules().accounts(job);
         tracker.usage()
-                .violation(accounts, accounts.counted(tracker.measure(gang), gang.getPlacementsCount(), 1))
+                .violation(accounts, tracker.held(gang), 1)
                 .ifPresent(violation -> kinds.add(violation.limit().isPresent() ? "CLASS_LIMIT" : "QUOTA"));
         if (tracker.calendar(now).closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job)).stream()
                 .anyMatch(

@@ -31,7 +31,6 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobLookup;
 import io.surestate.slurm.SlurmMode;
-import io.surestate.slurm.job.JobSelection;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -260,8 +259,12 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return nodeList().stream().allMatch(entry -> AgentFeatures.runsContainerSteps(entry.node()));
     }
 
+    public static CliException invalidId(String id) {
+        return CliException.refused("NOT_FOUND: Invalid job id specified: " + id);
+    }
+
     /** Returns the error for an id that was not found, which says if the job may have been purged. */
     public CliException unknownJob(String id) {
-        return JobSelection.invalidId(id + Purges.hint(meta().getHistoryMarks(), id));
+        return invalidId(id + Purges.hint(meta().getHistoryMarks(), id));
     }
 }

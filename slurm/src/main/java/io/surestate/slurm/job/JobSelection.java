@@ -78,7 +78,7 @@ public final class JobSelection {
     }
 
     public static CliException invalidId(String id) {
-        return CliException.refused("NOT_FOUND: Invalid job id specified: " + id);
+        return ClusterQueries.invalidId(id);
     }
 
     /** Returns the jobs with these ids, and the elements of those that are arrays. Unknown numbers and uids are left out. */

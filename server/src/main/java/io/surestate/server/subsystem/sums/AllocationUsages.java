@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.sums;
 
+import io.surestate.api.ClockSteps;
 import io.surestate.api.JobFilters;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -37,9 +38,6 @@ public final class AllocationUsages {
     private static final double MILLI = 1_000;
     private static final int CHANGES_MAX = 100;
     private static final int KEYS_KEPT = 10_000;
-
-    /** The two clocks may drift apart by this much without a step of the wall clock. */
-    private static final long DRIFT_MILLIS = 2_000;
 
     private final StateView view;
     private final long nowMillis;
@@ -90,16 +88,13 @@ public final class AllocationUsages {
         return millis <= 0 ? List.of() : byModel(last, used, to - millis, to);
     }
 
-    /**
-     * A step of the wall clock changes no hours, since cluster time does not take it. But cluster time also pauses while no server
-     * leads, and only the agent's measurement shows that the task ran on.
-     */
+    /** A step of the wall clock changes no hours. */
     private static long heldMillis(Allocation first, long toMillis, long clusterToMillis, TaskUsage used) {
         long byWall = toMillis - first.getChangedMillis();
         long byCluster = clusterToMillis - first.getChangedClusterMillis();
-        return first.getChangedClusterMillis() == 0 || Math.abs(byWall - byCluster) <= DRIFT_MILLIS
+        return first.getChangedClusterMillis() == 0
                 ? byWall
-                : Math.max(byCluster, Math.min(byWall, used.getMeasuredMillis()));
+                : byWall - ClockSteps.within(byWall, byCluster, used::getMeasuredMillis);
     }
 
     private List<Contribution> byModel(Allocation allocation, TaskUsage used, long from, long to) {

@@ -137,7 +137,7 @@ class SubmitHookTest {
                 "echo PRIVATE; echo '{\"allow\": true}'",
                 "echo '{\"allow\": \"yes\"}'",
                 "echo '{\"allow\": true, \"ammend\": {}}'",
-                "echo '{\"allow\": true, \"amend\": {\"tenant\": \"x\"}}'",
+                "echo '{\"allow\": true, \"amend\": {\"principal\": \"x\"}}'",
                 "echo '{\"allow\": true, \"amend\": {\"qos\": \"a\", \"timeLimitSeconds\": 1e30}}'"
             })
     void aBrokenHookRefusesUnlessItMayFail(String text) throws IOException {
