@@ -71,6 +71,6 @@ final class PriorityChecks {
                 CHECK,
                 (hasMembers ? "any member of " + NameLists.of(open) : "anybody")
                         + " can raise a job's priority and pass all others",
-                "Add tenantLimits: {maxPriority: 0} to the settings: ssctl get settings -o yaml, then ssctl apply -f"));
+                "Leave that to operators: echo 'settingsPatch: {tenantLimits: {maxPriority: 0}}' | ssctl apply -f -"));
     }
 }

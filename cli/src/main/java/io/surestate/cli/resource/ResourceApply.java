@@ -92,6 +92,12 @@ public final class ResourceApply extends ClusterCommand {
                     "ILLEGAL_STATE: pool: a template with power, domains, attachesPools or attested, which older servers ignore (expected: a cluster at feature level "
                             + FeatureLevels.BOOT_FAULTS + ")");
         }
+        if (resources.stream().anyMatch(resource -> resource.getJobclass().getExclusive())
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.CLASS_CHOICES) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: jobclass: exclusive, which older servers ignore (expected: a cluster at feature level "
+                            + FeatureLevels.CLASS_CHOICES + ")");
+        }
         int level = FeatureLevels.SNP_LAUNCH_RULES;
         if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)
                 && session.status().getMeta().getFeatureLevel() < level) {

@@ -36,8 +36,6 @@ import java.util.stream.Stream;
  * here, so that they agree on the nodes that are too large for the job's limits. Immutable.
  */
 public final class JobGrant {
-    private static final ToIntFunction<TaskGroup> ALL_PLACES = group -> group.getCount() + group.getSpares();
-
     private final QuotaMeter meter;
     private final List<TaskGroup> groups;
 
@@ -83,7 +81,7 @@ public final class JobGrant {
 
     /** Returns the same for all its tasks and spares. */
     Quantities most() {
-        return ClassLimit.counted(amounts(ALL_PLACES, nodes), tasks(ALL_PLACES), 1);
+        return ClassLimit.counted(amounts(JobGrant::places, nodes), tasks(JobGrant::places), 1);
     }
 
     /** Returns the nodes on which the job would get more than its limits allow. */
@@ -94,6 +92,10 @@ public final class JobGrant {
     /** Returns whether the job gets more than it requests. */
     boolean takesWholeNodes() {
         return nodes.stream().anyMatch(ofGroup -> !ofGroup.isEmpty());
+    }
+
+    private static int places(TaskGroup group) {
+        return group.getCount() + group.getSpares();
     }
 
     private long tasks(ToIntFunction<TaskGroup> tasks) {
@@ -107,7 +109,7 @@ public final class JobGrant {
     private static List<Bound> classBounds(ClusterState state, Job job) {
         List<Bound> bounds = new ArrayList<>();
         for (JobClass one : JobClassLookup.of(state, job.getSpec())) {
-            bounds.add(new Bound(Quotas.amounts(one.getMaxJob().getAmounts()), ALL_PLACES));
+            bounds.add(new Bound(Quotas.amounts(one.getMaxJob().getAmounts()), JobGrant::places));
             Stream.of(JobClasses.Scope.values())
                     .forEach(scope -> bounds.add(
                             new Bound(Quotas.amounts(scope.limits(one).getAmounts()), GroupSize::min)));

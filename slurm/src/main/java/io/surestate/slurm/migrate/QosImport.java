@@ -109,12 +109,6 @@ final class QosImport {
         if (tres.amounts().getSerializedSize() > 0) {
             limits.setAmounts(tres.amounts());
         }
-        if (tres.nodes() > 0) {
-            entry.report(
-                    heading.formatted("tres"),
-                    "node=" + tres.nodes(),
-                    "It is carried over, but a node that several jobs share counts once for each.");
-        }
         entry.takeCount(heading.formatted("jobs"), alias.formatted("jobs")).ifPresent(limits::setRunningJobs);
         entry.takeCount(heading.formatted("submit"), alias.formatted("submitjobs"))
                 .ifPresent(limits::setSubmittedJobs);
