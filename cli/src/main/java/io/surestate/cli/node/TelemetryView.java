@@ -165,7 +165,7 @@ final class TelemetryView {
     /** Summarizes a device: {@code 87%, 64 C, 551 of 700 W}. */
     static String summary(DeviceTelemetry device) {
         List<String> summary = new ArrayList<>();
-        summary.add("use " + percent(device.getUseMilli()));
+        summary.add("use " + (device.getUseUnknown() ? "unknown" : percent(device.getUseMilli())));
         summary.add(Sizes.about(device.getMemoryUsedBytes()) + " in use");
         if (device.getTemperatureCelsius() > 0) {
             summary.add(device.getTemperatureCelsius() + " C");

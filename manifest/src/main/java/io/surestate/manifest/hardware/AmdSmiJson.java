@@ -10,6 +10,11 @@ import io.surestate.api.v1.DeviceTelemetry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Parses the JSON of {@code amd-smi static}, {@code metric} and {@code topology}: a list of GPUs, in newer versions
@@ -64,6 +69,46 @@ public final class AmdSmiJson {
                             .build()));
         }
         return readings;
+    }
+
+    /** Reads {@code metric --ecc}, and returns the faults by the number of the GPU. */
+    public static Map<Integer, String> memoryErrors(HardwareSource source) {
+        return byGpu(
+                source,
+                gpu -> Optional.of(TelemetryValues.amount(text(gpu, "/ecc/total_uncorrectable_count")))
+                        .filter(errors -> errors > 0)
+                        .map(errors -> "uncorrectable errors: " + errors));
+    }
+
+    /** Reads {@code bad-pages}, which has a list of pages or a text under each key, and returns the faults likewise. */
+    public static Map<Integer, String> badPages(HardwareSource source) {
+        return byGpu(
+                source,
+                gpu -> gpu.path("un_res").has(0)
+                        ? Optional.of("a bad page cannot be retired")
+                        : Optional.of("a page is to be retired")
+                                .filter(any -> gpu.path("pending").has(0)));
+    }
+
+    /** Reads {@code metric --throttle}, and returns the warnings likewise. Running at the power limit is normal. */
+    public static Map<Integer, String> slowdowns(HardwareSource source) {
+        return byGpu(
+                source,
+                gpu -> Stream.of("prochot", "socket_thermal", "vr_thermal", "hbm_thermal")
+                        .filter(cause -> text(gpu, "/throttle/" + cause + "_violation_status")
+                                .equals("ACTIVE"))
+                        .findFirst()
+                        .map(cause -> "it is too hot, and the hardware has slowed it (" + cause + ")"));
+    }
+
+    private static Map<Integer, String> byGpu(HardwareSource source, Function<JsonNode, Optional<String>> reason) {
+        Map<Integer, String> reasons = new TreeMap<>();
+        JsonNode gpus = gpus(source);
+        for (int i = 0; i < gpus.size(); i++) {
+            int number = gpus.path(i).path("gpu").asInt(i);
+            reason.apply(gpus.path(i)).ifPresent(text -> reasons.put(number, text));
+        }
+        return reasons;
     }
 
     /** Reads {@code topology}. As with {@code rocm-smi}, an XGMI path of several hops is no link. */

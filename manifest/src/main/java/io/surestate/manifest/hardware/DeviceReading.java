@@ -10,8 +10,10 @@ import java.util.Optional;
  * @param telemetry with the device's ordinal
  * @param fabric its registration with an NVLink fabric
  * @param chip where {@code npu-smi} finds it; empty for other tools
+ * @param warning why it may be slow although it works; empty = it is not
  */
-public record DeviceReading(String fault, DeviceTelemetry telemetry, Fabric fabric, Optional<Chip> chip) {
+public record DeviceReading(
+        String fault, DeviceTelemetry telemetry, Fabric fabric, Optional<Chip> chip, String warning) {
     /**
      * An Ascend NPU in the options {@code -i} and {@code -c} of {@code npu-smi}.
      *
@@ -35,11 +37,21 @@ public record DeviceReading(String fault, DeviceTelemetry telemetry, Fabric fabr
     }
 
     public DeviceReading(String fault, DeviceTelemetry telemetry, Fabric fabric) {
-        this(fault, telemetry, fabric, Optional.empty());
+        this(fault, telemetry, fabric, Optional.empty(), "");
     }
 
     public DeviceReading(String fault, DeviceTelemetry telemetry) {
         this(fault, telemetry, Fabric.NONE);
+    }
+
+    /** Returns the reading with this fault, unless it has one already. */
+    public DeviceReading orFault(String other) {
+        return new DeviceReading(fault.isEmpty() ? other : fault, telemetry, fabric, chip, warning);
+    }
+
+    /** Returns the reading with this warning, unless it has one already. */
+    public DeviceReading orWarning(String other) {
+        return new DeviceReading(fault, telemetry, fabric, chip, warning.isEmpty() ? other : warning);
     }
 
     /** As the device is numbered in what was read. */

@@ -114,8 +114,8 @@ final class NpuSmiInfo implements HardwareReader {
                         .setMemoryUsedBytes(TelemetryValues.amount(last.group(1)) << BYTES_SHIFT)
                         .build(),
                 DeviceReading.Fabric.NONE,
-                Optional.of(
-                        new DeviceReading.Chip(named.group(1), chipNumber(below.get(0)), Integer.parseInt(number)))));
+                Optional.of(new DeviceReading.Chip(named.group(1), chipNumber(below.get(0)), Integer.parseInt(number))),
+                health.equals("Warning") ? "its health is Warning; see npu-smi info -t health" : ""));
     }
 
     /** The cell is empty where a card has one chip only. */

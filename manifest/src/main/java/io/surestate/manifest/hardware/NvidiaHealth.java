@@ -57,20 +57,7 @@ final class NvidiaHealth {
     }
 
     private static Optional<String> fault(XmlElement gpu) {
-        String action = value(gpu, "gpu_recovery_action");
-        if (!action.isEmpty() && !action.equals("None")) {
-            return Optional.of("the driver asks for recovery: " + action);
-        }
-        return uncorrected(gpu, "volatile")
-                .or(() -> says(gpu, "Yes", "row remapping failed", "remapped_rows", "remapped_row_failure"))
-                .or(() -> says(gpu, "Yes", "a row is to be remapped", "remapped_rows", "remapped_row_pending"))
-                .or(() -> says(gpu, "Yes", "a page is to be retired", "retired_pages", "pending_retirement"))
-                .or(() -> says(gpu, "Yes", "a page is to be retired", "retired_pages", "pending_blacklist"))
-                .or(() -> says(gpu, "Unhealthy", "its NVLink fabric is unhealthy", "fabric", "health", "summary"));
-    }
-
-    private static Optional<String> says(XmlElement gpu, String value, String reason, String... path) {
-        return gpu.textAt(path).equals(value) ? Optional.of(reason) : Optional.empty();
+        return NvidiaStates.recovery(gpu).or(() -> uncorrected(gpu, "volatile")).or(() -> NvidiaStates.fault(gpu));
     }
 
     /** Since the driver was loaded or the GPU reset. */

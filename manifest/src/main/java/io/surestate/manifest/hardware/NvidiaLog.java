@@ -36,7 +36,10 @@ record NvidiaLog(List<XmlElement> gpus, Map<String, String> faults) {
             gpus.sort(Comparator.comparing(NvidiaLog::address));
         }
         String attached = log.textAt("attached_gpus");
-        if (!attached.equals(Integer.toString(listed)) && !attached.equals(Integer.toString(gpus.size()))) {
+        // The message about a lost GPU may lack its address.
+        if (!NvidiaWarnings.namesLostGpu(text.substring(0, begin))
+                && !attached.equals(Integer.toString(listed))
+                && !attached.equals(Integer.toString(gpus.size()))) {
             throw source.at(log.line(), "attached_gpus", attached, listed + ", as many as there are");
         }
         return new NvidiaLog(List.copyOf(gpus), faults);

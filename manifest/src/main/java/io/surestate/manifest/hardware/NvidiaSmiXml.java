@@ -52,7 +52,8 @@ public final class NvidiaSmiXml implements HardwareReader {
             }
             DeviceReading readings = NvidiaHealth.of(gpu, i);
             String fault = log.faults().getOrDefault(device.getPciAddress(), unreadable.orElse(readings.fault()));
-            builder.reading(new DeviceReading(fault, readings.telemetry(), readings.fabric()));
+            builder.reading(new DeviceReading(fault, readings.telemetry(), readings.fabric())
+                    .orWarning(NvidiaStates.warning(gpu, gpus).orElse("")));
             if (!fault.isEmpty()) {
                 device.setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
                 builder.note("GPU " + i + " is unhealthy: " + fault);

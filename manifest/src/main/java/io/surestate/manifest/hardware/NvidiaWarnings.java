@@ -17,6 +17,11 @@ public final class NvidiaWarnings {
 
     private NvidiaWarnings() {}
 
+    /** Returns whether the text says that the tool got no handle for some GPU, and so left the others out too. */
+    public static boolean namesLostGpu(String text) {
+        return text.contains("Unable to determine the device handle") || text.contains("Problem with GPU");
+    }
+
     /** Reasons by PCI address, ascending. */
     public static Map<String, String> faults(String text) {
         Map<String, String> faults = new TreeMap<>();

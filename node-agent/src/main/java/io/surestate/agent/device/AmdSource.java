@@ -15,9 +15,11 @@ final class AmdSource implements DeviceSource {
     private final Program program;
     private final DeviceSource rocmSmi;
     private final DeviceSource amdSmi;
+    private final AmdHealth health;
 
     AmdSource(Program.Bounds bounds, KernelView kernel) {
         program = new Program("amd-smi", bounds);
+        health = new AmdHealth(program);
         amdSmi = new SmiSource(SmiSource.Tool.AMD_SMI, program, kernel);
         rocmSmi = new SmiSource(SmiSource.Tool.AMD, new Program("rocm-smi", bounds), kernel);
     }
@@ -30,6 +32,11 @@ final class AmdSource implements DeviceSource {
 
     @Override
     public Finding refresh() {
+        Finding finding = list();
+        return finding instanceof Found found && found.part().getDevicesCount() > 0 ? health.addTo(found) : finding;
+    }
+
+    private Finding list() {
         Finding finding = rocmSmi.refresh();
         if (!(finding instanceof Absent)) {
             return finding;

@@ -32,6 +32,7 @@ final class AscendSource implements DeviceSource {
 
     private final Program program;
     private final DeviceSource npus;
+    private final AscendMemoryErrors memory;
     private final Path hccnConf;
     /** Only the fields of the SuperPoD. */
     private final Map<DeviceReading.Chip, HcclDevice> members = new HashMap<>();
@@ -42,6 +43,7 @@ final class AscendSource implements DeviceSource {
     AscendSource(Program.Bounds bounds, KernelView kernel, Path hccnConf) {
         this.program = new Program("npu-smi", bounds);
         this.npus = new SmiSource(SmiSource.Tool.ASCEND, program, kernel);
+        this.memory = new AscendMemoryErrors(program);
         this.hccnConf = hccnConf;
     }
 
@@ -75,7 +77,7 @@ final class AscendSource implements DeviceSource {
         if (pods.size() == 1) {
             spec.addDomainsBuilder().setLevel(Supernodes.SUPERNODE).setName("superpod-" + pods.get(0));
         }
-        return new Found(spec.build(), found.readings(), found.trouble());
+        return new Found(spec.build(), memory.addTo(found.readings()), found.trouble());
     }
 
     /** Each chip takes a call, so all are asked only when they change, and those without an answer again from time to time. */

@@ -30,6 +30,7 @@ public final class NvlinkWatch {
     private final LongSupplier nanos;
     private Counts before = new Counts(0, NvlinkCounters.NONE, NvlinkCounters.NONE);
     private int pollsToSkip;
+    private int emptyPolls;
     private volatile Map<Integer, DeviceTelemetry> readings = Map.of();
 
     /** @param nanos a clock that only goes forward */
@@ -49,14 +50,17 @@ public final class NvlinkWatch {
             return "";
         }
         Counts now = count();
-        pollsToSkip = now.bytes().isEmpty() && now.errors().isEmpty() ? POLLS_UNTIL_RETRY : 0;
+        boolean empty = now.bytes().isEmpty() && now.errors().isEmpty();
+        emptyPolls = empty ? emptyPolls + 1 : 0;
+        // One failure on a node that has had counters does not mean that it has no links.
+        pollsToSkip = empty && (emptyPolls > 1 || before.errors().isEmpty()) ? POLLS_UNTIL_RETRY : 0;
         readings = gpus.entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, gpu -> reading(now, gpu.getValue())));
         String worse = gpus.entrySet().stream()
                 .filter(gpu -> now.errors().addedSince(before.errors(), gpu.getValue()) > 0)
                 .map(gpu -> "device " + gpu.getKey())
                 .collect(Collectors.joining(", "));
-        before = now;
+        before = new Counts(now.nanos(), now.bytes(), now.errors().isEmpty() ? before.errors() : now.errors());
         return worse.isEmpty() ? "" : "NVLink errors are rising on " + worse;
     }
 
@@ -85,9 +89,8 @@ public final class NvlinkWatch {
     }
 
     private NvlinkCounters query(List<String> question, Function<String, NvlinkCounters> reader) {
-        return nvidiaSmi.run(question) instanceof Program.Output output
-                ? reader.apply(output.text())
-                : NvlinkCounters.NONE;
+        return reader.apply(
+                SmiSource.printed(new NvidiaSmi(nvidiaSmi).query(question)).text());
     }
 
     /** These readings, with what is known of the links of each. */

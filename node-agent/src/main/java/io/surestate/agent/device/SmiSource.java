@@ -87,7 +87,9 @@ public final class SmiSource implements DeviceSource {
 
     @Override
     public Finding refresh() {
-        Program.Result result = program.run(tool.listing().arguments());
+        List<String> listing = tool.listing().arguments();
+        Program.Result result =
+                tool.reportsFaultsAsErrors() ? new NvidiaSmi(program).query(listing) : program.run(listing);
         if (result instanceof Program.Missing) {
             return new Absent();
         }
@@ -148,7 +150,8 @@ public final class SmiSource implements DeviceSource {
         }
         wired = ids;
         pollsSinceProblem = 0;
-        wiring = NodeSpec.getDefaultInstance();
+        // The query fails while a GPU is lost, and the others are still wired as they were.
+        wiring = ids.contains("") && wiring.getDevicesCount() == ids.size() ? wiring : NodeSpec.getDefaultInstance();
         trouble = "";
         if (whole.isEmpty()) {
             return;

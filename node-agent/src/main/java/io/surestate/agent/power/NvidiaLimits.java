@@ -1,5 +1,6 @@
 package io.surestate.agent.power;
 
+import io.surestate.agent.device.NvidiaSmi;
 import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.util.List;
@@ -23,9 +24,9 @@ record NvidiaLimits(Program smi) implements LimitSource {
 
     @Override
     public Map<String, Limit> read() throws IOException {
-        Program.Result result = smi.run(QUERY);
+        Program.Result result = new NvidiaSmi(smi).query(QUERY);
         Map<String, Limit> limits = new TreeMap<>();
-        // It fails if one GPU is lost, and still lists the others.
+        // The query fails if one GPU is lost, and still has the others.
         String text = result instanceof Program.Output output
                 ? output.text()
                 : result instanceof Program.Failed failed ? failed.printed().text() : "";
@@ -46,6 +47,6 @@ record NvidiaLimits(Program smi) implements LimitSource {
 
     @Override
     public void set(String id, long watts) throws IOException {
-        smi.execute(List.of("-i", id.substring(Limit.GPU.length()), "-pl", Long.toString(watts)));
+        new NvidiaSmi(smi).execute(id.substring(Limit.GPU.length()), List.of("-pl", Long.toString(watts)));
     }
 }

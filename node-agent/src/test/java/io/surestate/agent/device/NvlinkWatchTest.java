@@ -99,8 +99,18 @@ class NvlinkWatchTest {
     }
 
     @Test
+    void oneFailedQueryHidesNoErrors() {
+        refresh(999_999_999_999_999_900L, 5, 5);
+        FakeTools.write(root, "nvidia-smi", "exit 255");
+        refreshAgain();
+
+        assertThat(refresh(999_999_999_999_999_930L, 6, 5)).isEqualTo("NVLink errors are rising on device 3");
+        refresh(999_999_999_999_999_960L, 6, 5);
+        assertThat(rate()).isEqualTo(1_024 * 8);
+    }
+
+    @Test
     void aToolThatCountsNothingIsNotAskedEachTime() throws IOException {
-        refresh(0, 1, 0);
         Path requested = Files.createFile(root.resolve("asked"));
         FakeTools.write(root, "nvidia-smi", "echo \"$*\" >> " + requested + "; exit 6");
         for (int i = 0; i < NvlinkWatch.POLLS_UNTIL_RETRY; i++) {
