@@ -286,6 +286,12 @@ class SlurmImportTest {
     }
 
     @Test
+    void twoNodesThatGetOneNameAreListed() throws IOException {
+        assertThat(runImport(text -> text + "NodeName=G_3\nNodeName=g-3\n").out())
+                .contains("Several nodes get this name");
+    }
+
+    @Test
     void aFileBesideTheConfigurationThatCannotBeReadIsListed() throws IOException {
         file("gres.conf", "nonsense\n");
 

@@ -14,9 +14,12 @@ import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.statemachine.job.SubmissionLimits;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,6 +41,10 @@ final class SchedulingPass implements Capacity {
     private final PassRestrictions restrictions;
     private final PassSearch search;
     private final List<PlannedGang> planned = new ArrayList<>();
+    private final Set<String> plannedUids = new LinkedHashSet<>();
+
+    /** This counts, by partition, the jobs that this pass has moved there. */
+    private final Map<String, Integer> moved = new LinkedHashMap<>();
     /** During backfill, this holds the classes of which a job may still start. */
     private final Set<RequestClass> open = new LinkedHashSet<>();
 
@@ -85,7 +92,7 @@ final class SchedulingPass implements Capacity {
     @Override
     public boolean tryPlace(QueuedJob job) {
         PendingJobs.Entry entry = parts.pending().of(job);
-        if (isPlanned(entry)) {
+        if (isPassedOver(entry)) {
             return false;
         }
         if (tryPlace(entry, job)) {
@@ -105,12 +112,17 @@ final class SchedulingPass implements Capacity {
         return false;
     }
 
-    /** Returns whether this pass has placed the job in another of its partitions. */
-    private boolean isPlanned(PendingJobs.Entry entry) {
-        return entry.job().getSpec().getClassChoicesCount() > 0
-                && planned.stream()
-                        .anyMatch(gang ->
-                                gang.placement().getJobUid().equals(entry.job().getUid()));
+    /** Returns whether this pass has placed the job in another of its partitions, or this further one has its submitted jobs already. */
+    private boolean isPassedOver(PendingJobs.Entry entry) {
+        Job job = entry.job();
+        if (job.getSpec().getClassChoicesCount() == 0) {
+            return false;
+        }
+        String partition = job.getSpec().getJobClass();
+        return plannedUids.contains(job.getUid())
+                || (entry.alternative()
+                        && !SubmissionLimits.partitionHasRoom(
+                                tracker.state(), job, 1 + moved.getOrDefault(partition, 0)));
     }
 
     private boolean tryPlace(PendingJobs.Entry entry, QueuedJob job) {
@@ -152,6 +164,10 @@ final class SchedulingPass implements Capacity {
         shares.charge(accounts, taken.amounts());
         quota.add(accounts, taken, 1, 1);
         planned.add(new PlannedGang(job, placement));
+        plannedUids.add(placement.getJobUid());
+        Optional.of(parts.pending().of(job))
+                .filter(PendingJobs.Entry::alternative)
+                .ifPresent(entry -> moved.merge(entry.job().getSpec().getJobClass(), 1, Integer::sum));
         placements += placement.getPlacementsCount();
         full = planned.size() >= GANGS_PER_PLAN_MAX
                 || reservations.isPartlyLent(job, placement)
@@ -161,7 +177,7 @@ final class SchedulingPass implements Capacity {
     @Override
     public Optional<Reservation> reserve(QueuedJob job, long time, boolean tentative) {
         PendingJobs.Entry entry = parts.pending().of(job);
-        if (isPlanned(entry)) {
+        if (isPassedOver(entry)) {
             return Optional.empty();
         }
         Optional<TenantUsage.Violation> exceeded = entry.limited().violation();

@@ -69,7 +69,7 @@ final class NearestFit {
                         .map(missing)
                         .min(Comparator.naturalOrder())
                         .map(shortage -> "the next would start with " + shortage.describe())
-                        .orElse("no node of it is ready");
+                        .orElse("no further node that it may use is ready");
     }
 
     /** Returns whether the node could fit one task if it were empty, ignoring consumables. */

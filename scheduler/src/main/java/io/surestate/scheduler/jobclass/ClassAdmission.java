@@ -12,10 +12,12 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobClassLookup;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +132,13 @@ public final class ClassAdmission {
         if (admitting.isEmpty()) {
             throw withWayOut(refusal(candidates.get(0), qos).orElseThrow(), qos);
         }
-        return admitting;
+        // The job waits in the first that has room for it. The ledger refuses it if none has.
+        return admitting.size() == 1 || !job.getUid().isEmpty()
+                ? admitting
+                : admitting.stream()
+                        .sorted(Comparator.comparing(
+                                one -> !SubmissionLimits.hasRoom(state, assigned(Optional.of(one), Optional.empty()))))
+                        .toList();
     }
 
     private List<JobClass> candidates() {

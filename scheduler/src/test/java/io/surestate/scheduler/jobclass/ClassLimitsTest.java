@@ -206,6 +206,19 @@ class ClassLimitsTest {
     }
 
     @Test
+    void aFurtherPartitionKeepsItsLimitOnSubmittedJobs() {
+        site.put("name: 'a' nodes: 'h-0'", "name: 'few' nodes: 'h-[1-3]' per_user {submitted_jobs: 2}");
+        site.run(job("x/bob", "full", "a", 1, 8, HOUR));
+
+        IntStream.range(0, 4).forEach(i -> site.submit(job("x/ann", "j" + i, "a,few", 1, 1, HOUR)));
+        test.settle();
+        site.run(job("x/ann", "last", "few,a", 1, 1, HOUR));
+
+        assertThat(test.runningNames()).containsExactlyInAnyOrder("full", "j0", "j1");
+        assertThat(test.live("last").getSpec().getJobClass()).isEqualTo("a");
+    }
+
+    @Test
     void theLedgerRefusesAPartitionThatTheJobDoesNotName() {
         site.put("name: 'a'", "name: 'b'", "name: 'c'");
         site.submit(job("x/ann", "j", "a,b", 1, 1, HOUR));

@@ -84,6 +84,14 @@ final class NodeImport {
     }
 
     private void addNodes(Entry entry, List<String> nodes) {
+        nodes.stream()
+                .filter(agents::containsKey)
+                .forEach(
+                        node -> entry.report(
+                                "nodename",
+                                node,
+                                "Several nodes get this name, since names have neither capitals nor underscores. Rename all but one."));
+        nodes.forEach(node -> agents.putIfAbsent(node, new Agent()));
         if (entry.peek("nodename").contains("_")) {
             entry.report(
                     "nodename",

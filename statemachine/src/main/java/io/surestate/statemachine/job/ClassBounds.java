@@ -24,21 +24,25 @@ final class ClassBounds {
 
     /** Returns a refusal if the job's classes cannot take {@code more} further jobs. */
     static Optional<Outcome> countRefusal(ClusterState state, Job job, long more) {
-        for (JobClass one : JobClassLookup.of(state, job.getSpec())) {
-            for (JobClasses.Scope scope : JobClasses.Scope.values()) {
-                ClassLimits limits = scope.limits(one);
-                if (!limits.hasSubmittedJobs()) {
-                    continue;
-                }
-                String holder = scope.holder(one.getName(), job);
-                long after = state.classJobs(holder) + more;
-                if (after > limits.getSubmittedJobs()) {
-                    return Optional.of(Outcomes.rejected(
-                            ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                            "jobs of " + holder + ": " + after + " with this submission (expected: at most "
-                                    + limits.getSubmittedJobs() + ", its " + scope.key()
-                                    + ".submittedJobs; submit again when some have ended)"));
-                }
+        return JobClassLookup.of(state, job.getSpec()).stream()
+                .flatMap(one -> countRefusal(state, job, one, more).stream())
+                .findFirst();
+    }
+
+    static Optional<Outcome> countRefusal(ClusterState state, Job job, JobClass one, long more) {
+        for (JobClasses.Scope scope : JobClasses.Scope.values()) {
+            ClassLimits limits = scope.limits(one);
+            if (!limits.hasSubmittedJobs()) {
+                continue;
+            }
+            String holder = scope.holder(one.getName(), job);
+            long after = state.classJobs(holder) + more;
+            if (after > limits.getSubmittedJobs()) {
+                return Optional.of(Outcomes.rejected(
+                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                        "jobs of " + holder + ": " + after + " with this submission (expected: at most "
+                                + limits.getSubmittedJobs() + ", its " + scope.key()
+                                + ".submittedJobs; submit again when some have ended)"));
             }
         }
         return Optional.empty();

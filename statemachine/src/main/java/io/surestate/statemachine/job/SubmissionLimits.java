@@ -10,6 +10,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.state.Backlog;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobClassLookup;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
@@ -34,6 +35,18 @@ public final class SubmissionLimits {
     /** The rejection of a job that exceeds a limit of its tenant, or the number of jobs that its classes allow. Limits can be stored only from {@link FeatureLevels#TENANT_LIMITS}. */
     public static Optional<Outcome> refusal(ClusterState state, Job job) {
         return tenantRefusal(state, job).or(() -> ClassBounds.submissionRefusal(state, job));
+    }
+
+    /** Returns whether the job's partition allows so many further submitted jobs. */
+    public static boolean partitionHasRoom(ClusterState state, Job job, long jobs) {
+        return JobClassLookup.of(state, job.getSpec()).stream()
+                .allMatch(one -> one.getQos()
+                        || ClassBounds.countRefusal(state, job, one, jobs).isEmpty());
+    }
+
+    /** Returns whether the job's classes allow it to be submitted, with all its elements. */
+    public static boolean hasRoom(ClusterState state, Job job) {
+        return ClassBounds.submissionRefusal(state, job).isEmpty();
     }
 
     private static Optional<Outcome> tenantRefusal(ClusterState state, Job job) {

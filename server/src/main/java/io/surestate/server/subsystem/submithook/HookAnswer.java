@@ -76,8 +76,9 @@ final class HookAnswer {
                         .toList();
                 spec.clearLabels().addAllLabels(kept);
                 value.properties()
-                        .forEach(label ->
-                                spec.addLabelsBuilder().setKey(label.getKey()).setValue(text(field, label.getValue())));
+                        .forEach(label -> spec.addLabelsBuilder()
+                                .setKey(label.getKey())
+                                .setValue(text(field + "." + label.getKey(), label.getValue())));
             }
             default ->
                 require(
