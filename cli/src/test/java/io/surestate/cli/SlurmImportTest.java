@@ -287,7 +287,8 @@ class SlurmImportTest {
 
     @Test
     void twoNodesThatGetOneNameAreListed() throws IOException {
-        assertThat(runImport(text -> text + "NodeName=G_3\nNodeName=g-3\n").out())
+        assertThat(runImport(text -> text.replace("ClusterName=lab", "NodeName=G_3\nNodeName=g-3"))
+                        .out())
                 .contains("Several nodes get this name");
     }
 
