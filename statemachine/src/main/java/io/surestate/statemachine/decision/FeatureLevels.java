@@ -224,6 +224,9 @@ public final class FeatureLevels {
     /** A class limit on nodes counts one that several tasks share once, also for external schedulers. */
     public static final int SHARED_NODES_COUNT_ONCE = 11;
 
+    /** The elements of an array differ in the last four digits of their numbers. */
+    public static final int ELEMENT_NUMBERS = 11;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 11;
 

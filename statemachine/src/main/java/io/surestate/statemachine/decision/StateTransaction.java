@@ -94,6 +94,11 @@ public final class StateTransaction {
         return Ids.of(index(), nextOrdinal++);
     }
 
+    /** Leaves the next ids unused. */
+    public void skipIds(int count) {
+        nextOrdinal += count;
+    }
+
     public void add(Change change) {
         state = state.apply(change);
         changes.add(change);

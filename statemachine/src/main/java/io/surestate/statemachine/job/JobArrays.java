@@ -56,11 +56,13 @@ public final class JobArrays {
         IndexSet all = IndexSet.parse(array.getSpec().getArray().getIndices());
         IndexSet queued = queued(array);
         List<Integer> created = new ArrayList<>();
+        ElementIds ids = new ElementIds(txn, array);
         for (int index : indices) {
             Job element = element(array, all, index).build();
             if (created.size() < freeSlots(array)
                     && queued.contains(index)
                     && SubmitJobHandler.refusal(txn, element).isEmpty()) {
+                ids.prepareNext();
                 SubmitJobHandler.create(txn, element);
                 created.add(index);
             }
@@ -68,6 +70,7 @@ public final class JobArrays {
         JobEdit edit = new JobEdit(txn, array);
         ArrayStatus.Builder counts = edit.status().getArrayBuilder();
         counts.setActive(counts.getActive() + created.size())
+                .setLastIdSum(ids.lastSum())
                 .setQueued(queued.minus(IndexSet.of(created.stream().mapToInt(Integer::intValue)))
                         .toString());
         edit.commit();

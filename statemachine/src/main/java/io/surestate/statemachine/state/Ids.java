@@ -40,7 +40,8 @@ public final class Ids {
         return ordinal(id) > 0 ? of(index(id), ordinal(id) - 1) : last(index(id) - 1);
     }
 
-    private static int ordinal(String id) {
+    /** Returns the position of an id among those of its entry. */
+    public static int ordinal(String id) {
         return HexFormat.fromHexDigits(id, INDEX_DIGITS + 1, LENGTH);
     }
 
