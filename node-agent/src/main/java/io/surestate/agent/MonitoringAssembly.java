@@ -19,6 +19,7 @@ import io.surestate.agent.metrics.MetricsEndpoint;
 import io.surestate.agent.rdma.RdmaWatch;
 import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
+import io.surestate.agent.telemetry.InodeCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
@@ -93,7 +94,11 @@ final class MonitoringAssembly {
     /** Starts the checks that raise node conditions. */
     void watchConditions(DriverSettings settings) {
         DiskSpaceCheck diskSpace = new DiskSpaceCheck(agent.dataDir().path(), DISK_BYTES_MIN);
-        watch(Names.DISK_CONDITION, diskSpace::shortage);
+        InodeCheck inodes = new InodeCheck(agent.dataDir().path());
+        watch(Names.DISK_CONDITION, () -> {
+            String bytes = diskSpace.shortage();
+            return bytes.isEmpty() ? inodes.shortage() : bytes;
+        });
         XidLog xids = new XidLog(agent.program("dmesg"));
         agent.threads()
                 .repeat("kernel-log", () -> devices.setFaults(xids.faults(spec())), AgentLimits.DEVICE_LOOK_MILLIS);

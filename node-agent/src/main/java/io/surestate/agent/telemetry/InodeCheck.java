@@ -1,0 +1,35 @@
+package io.surestate.agent.telemetry;
+
+import io.surestate.daemon.Program;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks free inodes where the agent and its tasks write. Java has no call for that. Not thread-safe; may block. */
+public record InodeCheck(Path directory, Program stat) {
+    /** The start of a task creates about a dozen files. */
+    private static final long FREE_MIN = 128;
+
+    private static final Pattern COUNTS = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18})\\s*");
+
+    public InodeCheck(Path directory) {
+        this(directory, new Program("stat", Program.Bounds.ofSystem(Duration.ofSeconds(10))));
+    }
+
+    /** Returns a stable description of the problem, or the empty string. */
+    public String shortage() {
+        return stat.run(List.of("-f", "-c", "%c %d", "--", directory.toString())) instanceof Program.Output counts
+                        && isShort(counts.text())
+                ? directory + ": fewer than " + FREE_MIN
+                        + " inodes are free (expected: more; without them no task can start)"
+                : "";
+    }
+
+    /** A file system without a fixed number of inodes, such as Btrfs, reports a total of 0. */
+    private static boolean isShort(String totalAndFree) {
+        Matcher counts = COUNTS.matcher(totalAndFree);
+        return counts.matches() && Long.parseLong(counts.group(1)) > 0 && Long.parseLong(counts.group(2)) < FREE_MIN;
+    }
+}
