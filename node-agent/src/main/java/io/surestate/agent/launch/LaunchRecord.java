@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param error why the launcher could not confine the task; empty = no such failure
  * @param inSubmitDirectory whether the task started there
  * @param cpuMillis of the ended program and the processes that it waited for; 0 = unknown
+ * @param unwritten is {@code stdout} or {@code stderr} if the file of that stream refused a write
  */
 public record LaunchRecord(
         Optional<ProcessId> launcher,
@@ -28,9 +29,10 @@ public record LaunchRecord(
         boolean copied,
         String error,
         boolean inSubmitDirectory,
-        long cpuMillis) {
-    public static final LaunchRecord NONE =
-            new LaunchRecord(Optional.empty(), Optional.empty(), Optional.empty(), false, "", false, 0);
+        long cpuMillis,
+        Optional<String> unwritten) {
+    public static final LaunchRecord NONE = new LaunchRecord(
+            Optional.empty(), Optional.empty(), Optional.empty(), false, "", false, 0, Optional.empty());
 
     /** Reads the claim that a launcher won; nothing is known from one that nobody or an agent won. */
     public static LaunchRecord read(Path claim) throws IOException {
@@ -54,7 +56,8 @@ public record LaunchRecord(
                 line(whole, "cpu ")
                         .filter(millis -> millis.matches("[0-9]{1,18}"))
                         .map(Long::valueOf)
-                        .orElse(0L));
+                        .orElse(0L),
+                line(whole, "unwritten "));
     }
 
     /** Its launcher, while that is busy with it. */

@@ -70,6 +70,15 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
         return new Cause(cause.code(), "exit code " + exit.code() + cause.text());
     }
 
+    /** Returns the end of a task's reason if one of its output files is incomplete, and otherwise the empty string. */
+    static String unwritten(LaunchRecord launch) {
+        return launch.unwritten()
+                .filter(stream -> launch.error().isEmpty())
+                .map(stream -> "; the output file of " + stream
+                        + " could not be written (expected: free space and quota); ssctl job logs has the output")
+                .orElse("");
+    }
+
     private Optional<String> failedInit() {
         try {
             return Optional.of(Files.readString(directory.failedInit()).strip());

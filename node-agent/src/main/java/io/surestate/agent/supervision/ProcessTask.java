@@ -448,13 +448,17 @@ final class ProcessTask {
         if (killed && Files.exists(directory.fenceMark())) {
             end(TaskState.TASK_STATE_LOST, "the node's lease expired; the task was killed");
         } else if (Files.exists(directory.stopMark())) {
-            end(TaskState.TASK_STATE_CANCELLED, "stopped");
+            end(TaskState.TASK_STATE_CANCELLED, "stopped" + FailureReason.unwritten(record));
         } else if (exit.isEmpty()) {
             fail(EndCode.END_CODE_EXIT_UNKNOWN, "its launcher was killed; how the program ended is unknown");
-        } else if (exit.get().equals(new Exit(0, 0))) {
-            end(TaskState.TASK_STATE_SUCCEEDED, "");
-        } else {
+        } else if (!exit.get().equals(new Exit(0, 0))) {
             failBy(exit.get());
+        } else if (record.unwritten().isPresent()) {
+            // Scripts that wait for the job see only its exit code.
+            report = report.toBuilder().setExitCode(1).build();
+            fail(EndCode.END_CODE_NONZERO_EXIT, "its program succeeded" + FailureReason.unwritten(record));
+        } else {
+            end(TaskState.TASK_STATE_SUCCEEDED, "");
         }
     }
 
@@ -463,7 +467,7 @@ final class ProcessTask {
         if (exit.signal() == KILL && oom.exhausted()) {
             fail(EndCode.END_CODE_OUT_OF_MEMORY, cause.text() + oom.detail());
         } else {
-            fail(cause.code(), cause.text());
+            fail(cause.code(), cause.text() + FailureReason.unwritten(record));
         }
     }
 }

@@ -11,6 +11,7 @@ our @EXPORT_OK = qw(launch process_line);
 
 use constant {
     WNOHANG    => 1,
+    SIGXFSZ    => 25,
     READ_BYTES => 65536,
     # The end of a program whose children still write is noticed at most this late.
     LOOK_SECONDS => 1,
@@ -24,6 +25,8 @@ case $1 in ?*/*) mkdir -p -- "${1%/*}" || exit ;; esac
 [ -z "$2" ] || : >"$1"
 exec cat >>"$1" 2>/dev/null
 END
+
+my $FILE_LOST = "\nsurestate: cannot write the output file any more; this log continues\n";
 
 # Returns the line of a task's record that identifies this process by its PID and start time.
 sub process_line {
@@ -126,7 +129,8 @@ sub copy_outputs {
             }
             if ($output->{copy} && !syswrite $output->{copy}, $data) {
                 delete $output->{copy};
-                $data .= "\nsurestate: cannot write the output file any more; this log continues\n";
+                $output->{warned} = 1;
+                $data .= $FILE_LOST;
             }
             append_log($order, $part_bytes, pack 'Q>*', map { $_->{bytes} // 0 } @outputs) if $previous && $previous != $output;
             $previous = $output;
@@ -134,6 +138,15 @@ sub copy_outputs {
         }
         $look->();
     }
+}
+
+# Waits for the writer of an output file, and records whether the file refused a write. The kill at the end of a task is no refusal.
+sub await_copier {
+    my ($output, $record, $part_bytes) = @_;
+    waitpid $output->{copier}, 0;
+    return if !($? >> 8) && ($? & 127) != SIGXFSZ;
+    syswrite $record, "unwritten $output->{name}\n";
+    append_log($output, $part_bytes, $FILE_LOST) if $output->{bytes} && !$output->{warned};
 }
 
 # Starts a task's program, the leader of a session of its own, and copies its outputs until their last writer is gone.
@@ -166,12 +179,12 @@ sub launch {
     close $err_end;
     my $parts = $plan{parts}[0] // 2;
     my @outputs = ({ from => $out, name => 'stdout', parts => $parts }, { from => $err, name => 'stderr', parts => $parts });
-    my @copiers = map { start_copier(\%plan, $_, $file_errors_end) } @outputs;
+    $_->{copier} = start_copier(\%plan, $_, $file_errors_end) for @outputs;
     close $file_errors_end;
     my $over = 0;
     copy_outputs($part_bytes, sub { $over ||= ended($leader, $record, WNOHANG) }, @outputs);
     $over || ended($leader, $record, 0);
-    waitpid $_, 0 for @copiers;
+    await_copier($_, $record, $part_bytes) for grep { $_->{copier} } @outputs;
     note($record, "copied\n");
 }
 

@@ -79,6 +79,20 @@ class BatchTaskTest {
     }
 
     @Test
+    void anOutputFileThatRefusesAWriteFailsTheTask() {
+        assertThat(run(task("echo result", group -> group.setOutput("/dev/full"))))
+                .startsWith("its program succeeded; the output file of stdout could not be written");
+        assertThat(real.report("a-1").getExitCode()).isEqualTo(1);
+        assertThat(real.output("a-1", "stdout")).containsSubsequence("result", "cannot write the output file");
+        assertThat(run(task(
+                        "seq 100000 >&2; exit 3",
+                        group -> group.setOutput("out").setError("/dev/full"))))
+                .startsWith("exit code 3; the output file of stderr could not be written");
+        assertThat(real.output("a-2", "stderr")).containsOnlyOnce("cannot write the output file");
+        assertThat(run(task("true", group -> group.setOutput("/dev/full")))).isEmpty();
+    }
+
+    @Test
     void aTaskFindsItsSubmitDirectoryFromAnotherWorkingDirectory() {
         run(task("cd $SLURM_SUBMIT_DIR && pwd", group -> group.setWorkingDir("/")));
         assertThat(real.output("a-1", "stdout")).isEqualTo(root + "\n");

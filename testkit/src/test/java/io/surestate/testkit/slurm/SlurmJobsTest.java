@@ -266,6 +266,19 @@ class SlurmJobsTest {
     }
 
     @Test
+    void aStepWhoseOutputCannotBeWrittenFailsAndSaysSo() throws Exception {
+        script("""
+    #!/bin/bash
+    #SBATCH -o job.out
+    srun -o /dev/full echo lost || echo own file
+    srun echo lost >/dev/full || echo redirected
+    """);
+
+        assertThat(String.join("\n", run("sbatch -QW job.sh; cat job.out")))
+                .containsSubsequence("output file /dev/full", "own file", "of standard output", "redirected");
+    }
+
+    @Test
     void theScriptAndItsStepsHaveTheSubmittersUmaskAndLimits() throws Exception {
         script("""
     #!/bin/bash

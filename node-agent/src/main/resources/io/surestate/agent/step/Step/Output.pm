@@ -10,7 +10,7 @@ use Step::Process qw(READ_BYTES pause);
 use Step::Protocol qw(COPY_BYTES_MAX OLDER_COPY_SUFFIX PRINTED_FILE STEP_OUTPUT_SUFFIX WATCH_VARIABLE);
 use Step::SlurmMode ();
 
-use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, UNFINISHED_BYTES_MAX => 1024, EINTR => 4, EAGAIN => 11 };
+use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, UNFINISHED_BYTES_MAX => 1024, EINTR => 4, EIO => 5, EAGAIN => 11, EPIPE => 32 };
 # So many reads empty a pseudo terminal.
 use constant TERMINAL_READS => 32;
 
@@ -29,16 +29,18 @@ sub open_stream {
     my $to = $kind eq 'output' ? \*STDOUT : \*STDERR;
     # Unlike a label, a prefix is not written to files.
     my $label = $rank->{label}[0] // ($rank->{$kind} ? undef : $rank->{prefix}[0]);
-    if (my ($path) = @{ $rank->{$kind} // [] }) {
+    my ($path) = @{ $rank->{$kind} // [] };
+    if (defined $path) {
         undef $to;
         open $to, '>>', $path or fail("$path: $!");
+        push @{ $self->{files} }, [ $to, $path ];
     }
     binmode $to;
     my ($from, $end) = $self->{on_terminal} && $kind eq 'output' ? Step::Pty::open_pair() : ();
     if (!$from) {
         pipe $from, $end or fail("pipe: $!");
     }
-    $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind } ]);
+    $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind, path => $path } ]);
     return $end;
 }
 
@@ -74,16 +76,28 @@ sub mark_printed {
     return;
 }
 
-# Waits for a full pipe even if it has O_NONBLOCK, as Node.js leaves its pipes. What cannot be written is dropped.
+# Waits for a full pipe even if it has O_NONBLOCK, as Node.js leaves its pipes. Returns false if it had to drop text.
 sub write_all {
     my ($to, $text) = @_;
     while (length $text) {
         my $written = syswrite $to, $text;
-        return if !defined $written && $! != EAGAIN && $! != EINTR;
+        return 0 if !defined $written && $! != EAGAIN && $! != EINTR;
         IO::Select->new($to)->can_write if !defined $written;
         substr $text, 0, $written // 0, '';
     }
+    return 1;
+}
+
+# Reports the error in $! once for each file.
+sub report_unwritten {
+    my ($self, $name) = @_;
+    warn "srun: error: $ENV{SURESTATE_NODE}: cannot write the output file $name: $!\n" if !$self->{unwritten}{$name}++;
     return;
+}
+
+sub has_lost_output {
+    my ($self) = @_;
+    return !!$self->{unwritten};
 }
 
 # Writes whole lines, so that ranks do not garble each other's. With $all, or for srun --unbuffered, it also writes the rest.
@@ -100,7 +114,9 @@ sub emit {
         $text =~ s/(?<![\n\r])\z/\n/ if $all || !$self->{unbuffered};
         $stream->{in_line} = $text !~ /[\n\r]\z/;
     }
-    write_all($stream->{to}, $text);
+    return if write_all($stream->{to}, $text);
+    # A reader that has gone from a pipe or a terminal wants no more.
+    $self->report_unwritten($stream->{path} // "of standard $stream->{kind}") if $! != EPIPE && ($! != EIO || -f $stream->{to});
     return;
 }
 
@@ -145,6 +161,8 @@ sub finish {
         $self->copy(0) if $self->{streams}->can_read(0);
     }
     $self->emit($_->[1], 1) for $self->{streams}->handles;
+    # NFS may report a full quota only now.
+    close $_->[0] or $self->report_unwritten($_->[1]) for @{ delete $self->{files} // [] };
     return;
 }
 

@@ -315,6 +315,7 @@ sub finish {
     $self->{output}->finish;
     unlink $self->{directory}->path(INPUT_FILE);
     $self->{open_mpi}->finish(sub { $self->is_ending_early }) if $self->{open_mpi};
+    $self->{exit_code} ||= 1 if $self->{output}->has_lost_output;
     $self->{exit_code} ||= 1 if $self->{container} && !$self->{container}->leave;
     # srun was killed, and so cannot record the end.
     if ($self->{srun} && getppid != $self->{srun} && unlink $self->{directory}->path(RUNNING_FILE)) {
