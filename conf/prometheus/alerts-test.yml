@@ -316,6 +316,25 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="token",name="prometheus"}', values: '2000000+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateCredentialExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: token, name: prometheus}
+            exp_annotations:
+              summary: The token credential of prometheus expires within 30 days
+              runbook_url: docs/operate/runbook.md#surestatecredentialexpiring
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="login",name="l1"}', values: '2000000+0x30'}
+      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s2",kind="login",name="l1"}', values: '3000000+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateCredentialExpiring
+        exp_alerts: []
+  - interval: 1m
+    input_series:
       - {series: 'surestate_tls_reload_failed{instance="s1"}', values: '1+0x30'}
     alert_rule_test:
       - eval_time: 25m

@@ -72,6 +72,7 @@ final class AccessAssembly implements Subsystem {
                 jobTokenKeys,
                 auditLog,
                 server.threads().requests()));
+        control.ifPresent(access -> server.meters().collect(access::sampleExpiries));
     }
 
     @Override

@@ -40,7 +40,9 @@ final class ServerChecks {
             findings.addAll(
                     Finding.orOk(each(servers, ServerChecks::replica), "replicas", "no server has found a difference"));
             findings.addAll(clocks(seen));
-            findings.addAll(Finding.orOk(each(servers, ServerChecks::certificates), "certificates", validity(servers)));
+            List<Finding> expiring = new ArrayList<>(each(servers, ServerChecks::certificates));
+            expiring.addAll(CredentialChecks.of(servers));
+            findings.addAll(Finding.orOk(expiring, "certificates", validity(servers)));
             findings.addAll(Finding.orOk(
                     each(servers, ServerChecks::disk),
                     "disks",

@@ -85,13 +85,14 @@ public final class LoginMain implements Callable<Integer> {
     }
 
     private int reloadForever(TlsStore tls) throws InterruptedException {
-        Optional<String> reported = Optional.empty();
+        String reported = "now using " + tls;
         while (true) {
             Optional<String> problem = tls.reloadProblem()
                     .or(() -> Certificates.validityProblem(tls.certificate().orElseThrow(), Instant.now()));
-            if (!problem.equals(reported)) {
-                log.println("surestate-login: " + problem.orElse("now using " + tls));
-                reported = problem;
+            String status = problem.orElse("now using " + tls);
+            if (!status.equals(reported)) {
+                log.println("surestate-login: " + status);
+                reported = status;
             }
             Thread.sleep(TlsStore.RELOAD_MILLIS);
             tls.reload();

@@ -65,6 +65,10 @@ class ChecksTest {
                 .toList();
     }
 
+    private static void expires(ServerDiagnostics.Builder server, String kind, int days) {
+        server.addCredentialsBuilder().setKind(kind).setName("x").setExpiresMillis(NOW + days * DAY);
+    }
+
     private static Arguments fault(String expected, Consumer<ChecksTest> change) {
         return Arguments.of(expected, change);
     }
@@ -87,6 +91,13 @@ class ChecksTest {
                 fault("WARNING certificates", test -> test.last.setCertificateExpiresMillis(NOW + 20 * DAY)),
                 fault("ERROR certificates", test -> test.last.setAuthorityExpiresMillis(NOW + DAY)),
                 fault("ERROR certificates", test -> test.last.setInsecure(true)),
+                fault("WARNING certificates", test -> expires(test.last, "login", 29)),
+                fault("WARNING certificates", test -> expires(test.last, "region", 89)),
+                fault("", test -> expires(test.last, "token", 31)),
+                fault("", test -> {
+                    expires(test.last, "client", 1);
+                    expires(test.healthy, "client", 365);
+                }),
                 fault("WARNING nodes", test -> test.node.getCordonBuilder().setAutomatic(true)),
                 fault("WARNING disks", test -> test.last.setDiskFreeBytes(5L << 30)),
                 fault("ERROR disks", test -> test.last.setDiskFreeBytes(1)),

@@ -37,6 +37,8 @@ public final class AccountLookups<T> {
                 task.getPrincipal(),
                 task.getTenant(),
                 task.getLogin(),
+                task.hasRequiredMembers(),
+                task.getRequiredMembers(),
                 task.getGroup().getUser(),
                 SubmitterIds.of(task.getGroup()),
                 task.getGroup().getImage().isEmpty());

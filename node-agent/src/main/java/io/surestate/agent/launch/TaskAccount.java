@@ -2,9 +2,13 @@ package io.surestate.agent.launch;
 
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.Accounts;
+import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.daemon.login.UnixAccount;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,6 +30,9 @@ public record TaskAccount(Optional<Account> account, String groupName) {
                         : Optional.of(settings.sandbox().accounts().resolve(task)))
                 .map(own ->
                         isAnonymous || settings.tools().privileged() ? own.withRequestedGroup(task.getGroup()) : own);
+        if (task.hasRequiredMembers() && settings.tools().privileged() && account.isPresent()) {
+            requireMember(task, UnixAccount.of(account.get().uid()).groups());
+        }
         if (task.getGroup().getImage().isEmpty()) {
             return new TaskAccount(account, "");
         }
@@ -34,5 +41,12 @@ public record TaskAccount(Optional<Account> account, String groupName) {
                 : Integer.toUnsignedLong(
                         Accounts.Numbers.of(Path.of("/proc/self")).gid());
         return new TaskAccount(account, Account.groupName(gid));
+    }
+
+    static void requireMember(DesiredTask task, List<String> groups) throws TaskDeniedException {
+        if (Collections.disjoint(groups, task.getRequiredMembers().getGroupsList())) {
+            throw new TaskDeniedException("account " + task.getPrincipal() + ": has left tenant " + task.getTenant()
+                    + " (expected: a service whose owner is a member)");
+        }
     }
 }

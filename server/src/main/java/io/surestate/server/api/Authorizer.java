@@ -46,6 +46,9 @@ public final class Authorizer {
             }
             return;
         }
+        if (FormerMembers.includes(caller) && !FormerMembers.mayCall(caller, permission, action)) {
+            throw FormerMembers.refusal(caller);
+        }
         boolean asMember = isLoginOperator(caller) && permission.roles().contains(Role.ROLE_MEMBER);
         if (!asMember && !permission.roles().contains(caller.getRole())) {
             String roles = permission.roles().stream().map(Roles::name).collect(Collectors.joining(" or "));
@@ -93,9 +96,24 @@ public final class Authorizer {
     /** The tenant that a request acts on; empty asks for the caller's own, or else the default tenant. */
     public static String tenant(String requested) {
         Identity caller = Callers.current();
+        if (FormerMembers.includes(caller)) {
+            throw FormerMembers.refusal(caller);
+        }
         return requested.isEmpty() && caller.getTenantsCount() > 0
                 ? caller.getTenants(0)
                 : tenantName(within(caller, requested));
+    }
+
+    /**
+     * Returns the tenant that keeps the id of a request which creates nothing. A Unix login may name a tenant that it has left,
+     * and then gets its default.
+     */
+    public static String tenantOfRequest(String requested) {
+        Visibility visibility = Visibility.current();
+        if (FormerMembers.includes(visibility.caller())) {
+            return DEFAULT_TENANT;
+        }
+        return tenant(visibility.isLoginMember() && !visibility.tenants().contains(requested) ? "" : requested);
     }
 
     /** Whether an id may mean something of any tenant: the caller is confined to none, and has named none. */
@@ -120,7 +138,10 @@ public final class Authorizer {
      */
     public static String queueFilter(String requested) {
         Visibility visibility = Visibility.current();
-        return visibility.isLoginMember() && (requested.isEmpty() || visibility.showsTenant(requested))
+        return visibility.isLoginMember()
+                        && (requested.isEmpty()
+                                || visibility.showsTenant(requested)
+                                || FormerMembers.includes(visibility.caller()))
                 ? requested
                 : tenantFilter(requested);
     }
@@ -131,6 +152,9 @@ public final class Authorizer {
             return requested;
         }
         if (!requested.isEmpty() && !requested.equals(own)) {
+            if (FormerMembers.includes(caller)) {
+                throw FormerMembers.refusal(caller);
+            }
             throw denied(Names.message(
                     "tenant",
                     requested,

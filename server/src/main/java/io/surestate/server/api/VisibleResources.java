@@ -75,9 +75,11 @@ public record VisibleResources(List<ResourceKind<?>> kinds, List<String> tenants
                 tenants.stream().map(tenant -> kind.visibleIn(state, tenant)).toList();
         return kind.in(state).values().stream()
                 .filter(this::isListed)
-                .map(object -> views.stream()
-                        .flatMap(view -> view.apply(object).stream())
-                        .findFirst())
+                .map(object -> isOwnService(object)
+                        ? Optional.of(object)
+                        : views.stream()
+                                .flatMap(view -> view.apply(object).stream())
+                                .findFirst())
                 .flatMap(Optional::stream)
                 .map(visible -> wrapped(kind, visible));
     }
@@ -89,11 +91,21 @@ public record VisibleResources(List<ResourceKind<?>> kinds, List<String> tenants
 
     private <T extends Message> Optional<ConfigResource> shown(
             ClusterState state, ResourceKind<T> kind, Message object) {
+        if (isOwnService(object)) {
+            return Optional.of(wrapped(kind, kind.cast(object)));
+        }
         return tenants.stream()
                 .filter(tenant -> isListed(object))
                 .flatMap(tenant -> kind.visible(state, kind.cast(object), tenant).stream())
                 .findFirst()
                 .map(visible -> wrapped(kind, visible));
+    }
+
+    /** People keep their services in a tenant that they have left. */
+    private boolean isOwnService(Message object) {
+        return visibility.isLoginMember()
+                && object instanceof Service service
+                && visibility.hasAccessTo(service.getPrincipal());
     }
 
     private boolean isListed(Message object) {

@@ -90,6 +90,12 @@ public enum Metric {
             "tls_certificate_expiry_timestamp_seconds",
             "Time at which the server certificate in use expires"),
     CA_EXPIRY(Type.GAUGE, "tls_ca_expiry_timestamp_seconds", "Time at which the first trusted authority expires"),
+    CREDENTIAL_EXPIRY(
+            Type.GAUGE,
+            "credential_expiry_timestamp_seconds",
+            "Time at which a token, the certificate of a client or login host, or the authority of a peer region expires; the first 100",
+            "kind",
+            "name"),
     AUTHORITIES(Type.GAUGE, "tls_authorities", "Trusted certificate authorities"),
     TLS_RELOAD_FAILED(
             Type.GAUGE,

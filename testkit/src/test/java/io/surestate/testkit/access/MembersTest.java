@@ -17,6 +17,7 @@ import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.client.AnswerStream;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.TestPki;
+import io.surestate.tls.CertificateAuthority;
 import io.surestate.tls.CertifiedKey;
 import io.surestate.tls.LoginToken;
 import io.surestate.tls.TlsFiles;
@@ -283,6 +284,75 @@ class MembersTest {
         assertThat(fail(bob(), sbatch + "speech")).contains("vision, the tenant of bob");
         // She has left that group, and can still end her job.
         succeed(login("alice", "vision"), "slurm scancel " + number);
+    }
+
+    @Test
+    void aJobFollowsItsDependencyIntoAnotherTenantOfItsOwner() {
+        String sbatch = "slurm sbatch --parsable --hold --wrap true ";
+        String after = sbatch + "--dependency=afterok:"
+                + succeed(alice(), sbatch + "-A speech").strip();
+
+        assertThat(succeed(
+                        alice(),
+                        "slurm squeue -h -o %a -j " + succeed(alice(), after).strip()))
+                .isEqualTo("speech\n");
+        fail(bob(), after);
+    }
+
+    @Test
+    void whoeverHasLeftTheirOnlyTenantEndsWhatTheyOwnAndStartsNothing() {
+        String sbatch = "slurm sbatch --parsable --hold --wrap true";
+        String member = login("lea", "vision");
+        String job = succeed(member, sbatch).strip();
+        String array = succeed(member, sbatch + " --array=1-3").strip();
+        succeed(member, "apply" + file(SERVICE.formatted("leas")));
+        succeed(member, "apply" + file(SERVICE.formatted("leas-too")));
+        String left = login("lea", "users");
+
+        assertThat(succeed(left, "slurm squeue -h -o %u").lines()).containsOnly("lea");
+        assertThat(succeed(left, "--tenant vision job list")).doesNotContain("alices-job");
+        assertThat(succeed(left, "get services")).contains("leas").doesNotContain("chat");
+        assertThat(succeed(left, "get service leas -o json")).contains("CLASSIFIED");
+        assertThat(succeed(left, "get tenants")).doesNotContain("vision");
+        for (String line : List.of(
+                sbatch,
+                sbatch + " -A vision",
+                "job release " + job,
+                "service scale leas --replicas 1",
+                "delete service vision/chat",
+                "secret set key --from-env value=SSCTL_CA")) {
+            assertThat(fail(left, line)).contains("in no tenant");
+        }
+        fail(left, "job get " + uid);
+        fail(left, "job cancel " + uid);
+
+        succeed(login("lea", "domain speech"), "--tenant vision delete service leas-too");
+        succeed(left, "delete service leas");
+        succeed(left, "slurm scancel " + array + "_2");
+        succeed(left, "job cancel " + job);
+        succeed(left, "slurm scancel --me");
+        assertThat(succeed(left, "slurm squeue -h")).isEmpty();
+        assertThat(succeed(left, "slurm sacct -nXP -o State -j " + job)).startsWith("CANCELLED");
+        assertThat(fail(left, "job requeue " + job)).contains("in no tenant");
+    }
+
+    @Test
+    void theDoctorWarnsOfLoginHostsAndTokensThatExpireSoon() {
+        Instant now = Instant.now();
+        TlsFiles files = cluster.layout
+                .pki()
+                .issue(
+                        "CN=login-3,O=login",
+                        new CertificateAuthority.Validity(now.minusSeconds(3_600), now.plusSeconds(3_600)));
+        succeed(token(key(files), LoginToken.LIFETIME, "alice", "vision"), "whoami");
+        cluster.token("a-scraper --role metrics --ttl 1d");
+        cluster.token("a-renewed --role metrics --ttl 1d");
+        cluster.token("a-renewed --role metrics --ttl 365d");
+
+        assertThat(cluster.ssctl(cluster.bootstrapToken, "doctor").out())
+                .containsPattern("WARNING +certificates .*login hosts.*login-3")
+                .containsPattern("WARNING +certificates +tokens.*a-scraper")
+                .doesNotContain("a-renewed");
     }
 
     @Test

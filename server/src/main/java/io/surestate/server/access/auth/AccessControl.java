@@ -16,10 +16,13 @@ import io.surestate.server.access.privacy.MemberReplies;
 import io.surestate.server.access.privacy.RedactingCall;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
+import io.surestate.server.api.FormerMembers;
 import io.surestate.server.api.Permission;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.error.Refused;
+import io.surestate.server.metrics.Samples;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class AccessControl implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
+    private final Supplier<ClusterState> state;
     private final TokenLookup tokens;
     private final Authenticator authenticator;
     private final PrincipalLimits limits;
@@ -55,13 +60,16 @@ public final class AccessControl implements ServerInterceptor {
             JobTokenKeys jobs,
             AuditLog auditLog,
             Executor executor) {
-        this.tokens = new TokenLookup(() -> reads.newest().state(), config.bootstrapToken());
+        this.state = () -> reads.newest().state();
+        this.tokens = new TokenLookup(state, config.bootstrapToken());
         this.authenticator = new Authenticator(
                 tokens,
                 new Freshness(() -> reads.linearizable(), System::nanoTime),
                 oidc,
                 logins::verify,
                 jobs::identify,
+                account -> CompletableFuture.supplyAsync(
+                        () -> FormerMembers.ownsAnything(reads.newest(), account), executor),
                 System::currentTimeMillis);
         this.limits = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
         this.commandStreams =
@@ -162,6 +170,11 @@ public final class AccessControl implements ServerInterceptor {
         }
         LOG.error("Internal error while admitting a request", failure);
         return Refused.of(ErrorCode.ERROR_CODE_INTERNAL, "internal error while admitting the request");
+    }
+
+    /** Adds the times at which the credentials of clients, login hosts and peer regions expire. */
+    public void sampleExpiries(Samples samples) {
+        authenticator.sampleExpiries(state.get(), samples);
     }
 
     /** Ends the streams of revoked and expired credentials. To be called several times a second. */

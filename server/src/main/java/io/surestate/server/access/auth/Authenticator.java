@@ -7,9 +7,12 @@ import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
+import io.surestate.server.api.FormerMembers;
 import io.surestate.server.api.Permission;
 import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RegionTokens;
+import io.surestate.server.metrics.Samples;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.tls.LoginToken;
 import java.time.Instant;
 import java.util.Optional;
@@ -32,8 +35,10 @@ final class Authenticator {
     private final Function<String, CompletableFuture<Identity>> oidc;
     private final Function<String, CompletableFuture<LoginToken>> logins;
     private final Function<String, Identity> jobs;
+    private final Function<String, CompletableFuture<Boolean>> ownsAnything;
     private final LongSupplier wallMillis;
     private final CertificateIdentities certificates = new CertificateIdentities();
+    private final CredentialExpiries expiries = new CredentialExpiries();
 
     Authenticator(
             TokenLookup tokens,
@@ -41,7 +46,9 @@ final class Authenticator {
             Function<String, CompletableFuture<Identity>> oidc,
             Function<String, CompletableFuture<LoginToken>> logins,
             Function<String, Identity> jobs,
+            Function<String, CompletableFuture<Boolean>> ownsAnything,
             LongSupplier wallMillis) {
+        this.ownsAnything = ownsAnything;
         this.logins = logins;
         this.jobs = jobs;
         this.tokens = tokens;
@@ -62,7 +69,10 @@ final class Authenticator {
                     .or(() -> credentials.certificate().map(certificates::of).map(CompletableFuture::completedFuture))
                     .orElseThrow(
                             () -> refusal("credentials: absent (expected: a bearer token or a client certificate)"))
-                    .thenCompose(caller -> confirmingRefusal(() -> tokens.withPolicy(caller)));
+                    .thenCompose(caller -> {
+                        expiries.presented(caller);
+                        return confirmingRefusal(() -> tokens.withPolicy(caller));
+                    });
         } catch (Refused refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -104,10 +114,27 @@ final class Authenticator {
 
     /** A server that has lost touch with the others could miss that the account was disabled or has left its tenant. */
     private CompletableFuture<Identity> login(LoginToken token, Permission permission) {
+        expiries.presented(certificates.of(token.issuer()));
         Supplier<Identity> identity = () -> tokens.login(token, certificates.of(token.issuer()));
-        return permission.isDiagnostic() || freshness.isFresh()
+        CompletableFuture<Identity> found = permission.isDiagnostic() || freshness.isFresh()
                 ? confirmingRefusal(identity)
                 : freshness.confirm().thenApply(confirmed -> identity.get());
+        return found.thenCompose(caller -> FormerMembers.includes(caller)
+                ? freshness.confirm().thenCompose(confirmed -> refusingStranger(identity.get()))
+                : CompletableFuture.completedFuture(caller));
+    }
+
+    /** An account in no tenant has access only while it owns something. */
+    private CompletableFuture<Identity> refusingStranger(Identity caller) {
+        if (!FormerMembers.includes(caller)) {
+            return CompletableFuture.completedFuture(caller);
+        }
+        return ownsAnything.apply(caller.getPrincipal()).thenApply(owns -> {
+            if (!owns) {
+                throw FormerMembers.refusal(caller);
+            }
+            return caller;
+        });
     }
 
     /** The job, region or membership behind a token may be so new that this server has not applied it yet. */
@@ -169,6 +196,14 @@ final class Authenticator {
         }
         return Optional.of(refusal(describe(caller) + " expired at " + Instant.ofEpochMilli(expires)
                 + " (expected: valid at " + Instant.ofEpochMilli(now) + ", the server's time)"));
+    }
+
+    void sampleExpiries(ClusterState state, Samples samples) {
+        expiries.sample(
+                state,
+                caller -> tokens.isRevoked(caller) || tokens.isDisabled(caller),
+                wallMillis.getAsLong(),
+                samples);
     }
 
     private static String describe(Identity caller) {

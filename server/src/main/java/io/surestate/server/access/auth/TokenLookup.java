@@ -9,6 +9,7 @@ import io.surestate.api.v1.JobVisibility;
 import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.server.access.login.LoginIdentities;
+import io.surestate.server.api.FormerMembers;
 import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -67,7 +68,9 @@ final class TokenLookup {
             throw Authenticator.refusal(
                     "role: member (expected: a cluster at feature level " + FeatureLevels.MEMBERS + " for it)");
         }
-        JobVisibility configured = ResourceKinds.ACCESS.of(now).getJobVisibility();
+        JobVisibility configured = FormerMembers.includes(caller)
+                ? JobVisibility.JOB_VISIBILITY_OWN
+                : ResourceKinds.ACCESS.of(now).getJobVisibility();
         return caller.toBuilder()
                 .setJobVisibility(
                         configured == JobVisibility.JOB_VISIBILITY_UNSPECIFIED

@@ -10,6 +10,7 @@ import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.UnixMembers;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.FormerMembers;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
@@ -33,7 +34,7 @@ public final class LoginIdentities {
     private volatile @Nullable Index index;
 
     /**
-     * Throws {@link Refused}.
+     * Throws {@link Refused}. An account in no tenant gets {@link FormerMembers#NO_TENANT}.
      *
      * @param host the identity in the certificate that signed the token
      */
@@ -56,16 +57,10 @@ public final class LoginIdentities {
             tenants.add(0, preferred);
         }
         boolean operator = !byNode && memberships.isOperator(token);
-        if (tenants.isEmpty() && !operator) {
-            throw Refused.of(
-                    ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-                    "account " + token.account()
-                            + ": in no tenant (expected: the account or one of its groups among the members of a tenant; ask an operator)");
-        }
         return Identity.newBuilder()
                 .setPrincipal(token.account())
                 .setRole(operator ? Role.ROLE_OPERATOR : Role.ROLE_MEMBER)
-                .setTenant(operator ? "" : tenants.get(0))
+                .setTenant(operator ? "" : tenants.stream().findFirst().orElse(FormerMembers.NO_TENANT))
                 .addAllTenants(tenants)
                 .setMethod(AuthMethod.AUTH_METHOD_LOGIN)
                 .setHost(host.getPrincipal())

@@ -35,6 +35,11 @@ record SelfReport(String serverId, Meters meters, Supplier<String> log, Supplier
                 .setBackupIntervalMillis(millis(now, Metric.BACKUP_INTERVAL));
         now.series(Metric.REPLICA_MISMATCH)
                 .forEach((server, differs) -> report.addAllMismatchedServers(differs > 0 ? server : List.of()));
+        now.series(Metric.CREDENTIAL_EXPIRY)
+                .forEach((labels, seconds) -> report.addCredentialsBuilder()
+                        .setKind(labels.get(0))
+                        .setName(labels.get(1))
+                        .setExpiresMillis(Math.round(seconds * MILLIS_PER_SECOND)));
         if (withFiles) {
             report.addFiles(file("log.txt", log.get()))
                     .addFiles(file("threads.txt", threads()))

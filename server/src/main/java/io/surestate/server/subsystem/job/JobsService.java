@@ -123,7 +123,14 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void submitJob(SubmitJobRequest request, StreamObserver<SubmitJobResponse> caller) {
-        Replies.mutation(request, caller, () -> submitter.submit(request));
+        Replies.mutation(
+                request,
+                caller,
+                () -> SuccessorTenant.isOpen(request)
+                        ? reads.linearizable()
+                                .thenCompose(
+                                        Callers.bound(view -> submitter.submit(SuccessorTenant.chosen(view, request))))
+                        : submitter.submit(request));
     }
 
     /** Changes the job that an id names. The request id stays with the caller's tenant, where it will be asked for. */

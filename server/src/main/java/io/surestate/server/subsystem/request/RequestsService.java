@@ -57,7 +57,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
     @Override
     public void getOutcome(GetOutcomeRequest request, StreamObserver<GetOutcomeResponse> caller) {
         Replies.mutation(request, caller, () -> {
-            String tenant = Authorizer.tenant(request.getTenant());
+            String tenant = Authorizer.tenantOfRequest(request.getTenant());
             Problems.require(Names.requestIdProblem("requestId", request.getRequestId()));
             if (!leader.leading()) {
                 return leader.unary(RequestsGrpc.getGetOutcomeMethod(), request);
@@ -118,7 +118,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
     public void acknowledgeOutcomes(
             AcknowledgeOutcomesRequest request, StreamObserver<AcknowledgeOutcomesResponse> caller) {
         Replies.mutation(request, caller, () -> {
-            String tenant = Authorizer.tenant(request.getTenant());
+            String tenant = Authorizer.tenantOfRequest(request.getTenant());
             Problems.range("requestIds", request.getRequestIdsCount(), 1, ApiLimits.ACKNOWLEDGED_PER_MESSAGE_MAX);
             for (String id : request.getRequestIdsList()) {
                 Problems.require(Names.requestIdProblem("requestIds", id));

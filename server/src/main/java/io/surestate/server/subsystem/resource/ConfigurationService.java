@@ -18,7 +18,6 @@ import io.surestate.api.v1.GetResourceRequest;
 import io.surestate.api.v1.GetResourceResponse;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListResourcesResponse;
-import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.log.v1.DeleteResources;
@@ -37,6 +36,7 @@ import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +74,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         return change(
                 ConfigurationGrpc.getApplyResourcesMethod(),
                 request,
-                request.getHeader(),
+                Authorizer.tenant(request.getHeader().getTenant()),
                 Envelope.newBuilder()
                         .setPutResources(PutResources.newBuilder().addAllResources(ResourceAccess.withLogin(admitted))),
                 admitted.stream()
@@ -89,31 +89,38 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     public void deleteResources(DeleteResourcesRequest request, StreamObserver<ChangeResourcesResponse> caller) {
         Replies.mutation(request, caller, () -> {
             request.getResourcesList().forEach(ResourceAccess::requireDelete);
-            List<ResourceRef> references = ResourceAdmission.references(request.getResourcesList().stream()
-                    .map(named -> named.toBuilder()
-                            .setName(ResourceAccess.key(
-                                    named.getKind(),
-                                    named.getName(),
-                                    request.getHeader().getTenant(),
-                                    Authorizer::tenant))
-                            .build())
-                    .toList());
-            DeleteResources.Builder command = DeleteResources.newBuilder()
-                    .addAllResources(references)
-                    .setIgnoreMissing(request.getIgnoreMissing());
-            return change(
-                    ConfigurationGrpc.getDeleteResourcesMethod(),
-                    request,
-                    request.getHeader(),
-                    Envelope.newBuilder().setDeleteResources(command),
-                    references);
+            return Visibility.current().isLoginMember()
+                    ? reads.linearizable().thenCompose(Callers.bound(view -> delete(request, view.state())))
+                    : delete(request, ClusterState.empty());
         });
+    }
+
+    /** Only the names of a Unix login depend on the state. */
+    private CompletableFuture<ChangeResourcesResponse> delete(DeleteResourcesRequest request, ClusterState state) {
+        List<ResourceRef> references = ResourceAdmission.references(request.getResourcesList().stream()
+                .map(named -> named.toBuilder()
+                        .setName(ResourceAccess.key(
+                                state,
+                                named.getKind(),
+                                named.getName(),
+                                request.getHeader().getTenant(),
+                                Authorizer::tenant))
+                        .build())
+                .toList());
+        DeleteResources.Builder command =
+                DeleteResources.newBuilder().addAllResources(references).setIgnoreMissing(request.getIgnoreMissing());
+        return change(
+                ConfigurationGrpc.getDeleteResourcesMethod(),
+                request,
+                Authorizer.tenantOfRequest(request.getHeader().getTenant()),
+                Envelope.newBuilder().setDeleteResources(command),
+                references);
     }
 
     private <Q extends Message> CompletableFuture<ChangeResourcesResponse> change(
             MethodDescriptor<Q, ChangeResourcesResponse> method,
             Q request,
-            RequestHeader header,
+            String tenant,
             Envelope.Builder command,
             List<ResourceRef> objects) {
         List<ConfigResource> put = List.copyOf(command.getPutResources().getResourcesList());
@@ -124,7 +131,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
-                Authorizer.tenant(header.getTenant()),
+                tenant,
                 command.setOwnServicesOnly(Visibility.current().isMember()),
                 view -> admission.refusal(view, put).or(() -> Problems.belowLevel(view, level)),
                 done -> {
@@ -188,18 +195,18 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         Replies.read(caller, () -> {
             VisibleResources visible = VisibleResources.of("kind", List.of(request.getKind()));
             ResourceKind<?> kind = visible.kinds().get(0);
-            String key =
-                    ResourceAccess.key(kind.name(), request.getName(), request.getTenant(), Authorizer::tenantToRead);
-            return reads.view(request.getRead())
-                    .thenApply(view -> GetResourceResponse.newBuilder()
-                            .setResource(Optional.ofNullable(
-                                            kind.in(view.state()).get(key))
-                                    .flatMap(object -> visible.shown(view.state(), kind.id(), object))
-                                    .orElseThrow(() -> Refused.of(
-                                            ErrorCode.ERROR_CODE_NOT_FOUND,
-                                            Tokens.redact(Names.message(kind.name(), key, expectedName(kind))))))
-                            .setRevision(view.revision())
-                            .build());
+            return reads.view(request.getRead()).thenApply(Callers.bound(view -> {
+                String key = ResourceAccess.key(
+                        view.state(), kind.name(), request.getName(), request.getTenant(), Authorizer::tenantToRead);
+                return GetResourceResponse.newBuilder()
+                        .setResource(Optional.ofNullable(kind.in(view.state()).get(key))
+                                .flatMap(object -> visible.shown(view.state(), kind.id(), object))
+                                .orElseThrow(() -> Refused.of(
+                                        ErrorCode.ERROR_CODE_NOT_FOUND,
+                                        Tokens.redact(Names.message(kind.name(), key, expectedName(kind))))))
+                        .setRevision(view.revision())
+                        .build();
+            }));
         });
     }
 

@@ -6,13 +6,16 @@ import io.surestate.api.Services;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ResourceRef;
+import io.surestate.api.v1.Service;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Permission;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** A service belongs to a tenant and is guarded like its jobs. Objects of all other kinds belong to the cluster, and operators change them. */
@@ -75,8 +78,30 @@ final class ResourceAccess {
                 .toList();
     }
 
+    /** As the other {@code key}, but a Unix login also finds its own services in the tenants that it has left. */
+    static String key(ClusterState state, String kind, String name, String requested, UnaryOperator<String> tenants) {
+        Visibility visibility = Visibility.current();
+        if (!kind.equals(SERVICE) || !visibility.isLoginMember()) {
+            return key(kind, name, requested, tenants);
+        }
+        String tenant = Services.tenantOf(name).orElse(requested);
+        Map<String, Service> services = ResourceKinds.SERVICE.in(state);
+        if (tenant.isEmpty()
+                && services.containsKey(Services.key(visibility.caller().getTenant(), name))) {
+            return key(kind, name, requested, tenants);
+        }
+        List<String> left = services.values().stream()
+                .filter(service -> service.getName().equals(Services.nameOf(name))
+                        && visibility.hasAccessTo(service.getPrincipal())
+                        && !visibility.tenants().contains(service.getTenant())
+                        && (tenant.isEmpty() || tenant.equals(service.getTenant())))
+                .map(Services::key)
+                .toList();
+        return left.size() == 1 ? left.get(0) : key(kind, name, requested, tenants);
+    }
+
     /** As {@link #inTenant} for the name of an object: returns that under which it is stored. */
-    static String key(String kind, String name, String requested, UnaryOperator<String> tenants) {
+    private static String key(String kind, String name, String requested, UnaryOperator<String> tenants) {
         return kind.equals(SERVICE)
                 ? Services.key(tenants.apply(Services.tenantOf(name).orElse(requested)), Services.nameOf(name))
                 : name;

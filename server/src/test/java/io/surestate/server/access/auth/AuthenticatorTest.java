@@ -38,6 +38,7 @@ class AuthenticatorTest {
             null,
             null,
             job -> jobs.get(),
+            null,
             () -> wallMillis);
 
     private CompletableFuture<Identity> identify(String header, Permission permission) {

@@ -17,6 +17,7 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.UnixMembers;
 import io.surestate.api.v1.User;
+import io.surestate.server.api.FormerMembers;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
@@ -112,7 +113,7 @@ class LoginIdentitiesTest {
         assertThat(identify(LOGIN_HOST, "olga", "staff").getRole()).isEqualTo(Role.ROLE_OPERATOR);
 
         members("vision", UnixMembers.newBuilder());
-        assertThatThrownBy(() -> identify(LOGIN_HOST, "alice", "vision")).hasMessageContaining("in no tenant");
+        assertThat(identify(LOGIN_HOST, "alice", "vision").getTenant()).isEqualTo(FormerMembers.NO_TENANT);
     }
 
     @ParameterizedTest

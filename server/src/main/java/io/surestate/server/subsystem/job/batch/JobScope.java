@@ -54,7 +54,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
         Visibility visibility = Visibility.current();
         if (visibility.isLoginMember()) {
             boolean isOwn = visibility.tenants().contains(requested);
-            return new JobScope(tenants.apply(isOwn ? requested : ""), !isOwn, "", visibility);
+            return new JobScope(Authorizer.tenantOfRequest(requested), !isOwn, "", visibility);
         }
         return new JobScope(
                 tenants.apply(requested), Authorizer.spansTenants(requested), Authorizer.region(), visibility);

@@ -153,7 +153,12 @@ final class DesiredTasks {
                                 TaskPorts.forStart(
                                         rankCache.state(),
                                         entry,
-                                        rankCache.segments().forStart(entry.job(), task)),
+                                        rankCache
+                                                .segments()
+                                                .forStart(
+                                                        entry.job(),
+                                                        ReplicaMembership.forStart(
+                                                                rankCache.state(), entry.job(), task))),
                                 startData)));
         return owned.or(() -> Optional.of(orphan(allocation)));
     }
