@@ -1,5 +1,7 @@
 package io.surestate.daemon;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -129,7 +131,7 @@ public final class Program {
         return words;
     }
 
-    private Optional<Path> find() {
+    Optional<Path> find() {
         if (name.contains("/")) {
             return Optional.of(Path.of(name)).filter(Files::isExecutable);
         }

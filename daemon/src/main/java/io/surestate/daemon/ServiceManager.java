@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * Sends readiness, status and watchdog notifications to systemd, if it started this process. Thread-safe and
  * non-blocking.
  *
- * <p>Follows sd_notify(3) and {@code WatchdogSec=} of systemd.service(5). Each notification runs {@code
- * systemd-notify}, because the JDK has no Unix datagram sockets; the unit needs {@code NotifyAccess=all}.
+ * <p>Follows sd_notify(3) and {@code WatchdogSec=} of systemd.service(5). A child process sends the
+ * notifications ({@link NotifySocket}), so the unit needs {@code NotifyAccess=all}.
  *
  * <p>Kubernetes has no such socket. There, each ping touches the file that {@code SURESTATE_HEARTBEAT_FILE} names, for a
  * liveness probe to look at.
@@ -36,8 +35,7 @@ public final class ServiceManager implements AutoCloseable {
     private static final Duration WORD_LIMIT = Duration.ofSeconds(10);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
-    private final Program program;
-    private final List<String> arguments;
+    private final Sender sender;
     private final boolean listening;
     private final Optional<Path> heartbeatFile;
     private final long beatNanos;
@@ -46,18 +44,22 @@ public final class ServiceManager implements AutoCloseable {
     private String lastStatus = "";
     private long beatenNanos;
 
+    /** Delivers notifications, each of which is a list of assignments such as {@code READY=1}. */
+    interface Sender {
+        void send(List<String> assignments) throws IOException;
+
+        default void close() {}
+    }
+
     /**
      * Creates a notifier.
      *
-     * @param program the notify command and its leading arguments
      * @param environment holds systemd's socket and watchdog interval
      * @param nanos monotonic clock
      */
-    ServiceManager(List<String> program, Map<String, String> environment, LongSupplier nanos) {
+    ServiceManager(Sender sender, Map<String, String> environment, LongSupplier nanos) {
         String socket = environment.getOrDefault("NOTIFY_SOCKET", "");
-        this.program =
-                new Program(program.get(0), Program.Bounds.ofSystem(WORD_LIMIT), Map.of("NOTIFY_SOCKET", socket));
-        this.arguments = List.copyOf(program.subList(1, program.size()));
+        this.sender = sender;
         this.nanos = nanos;
         listening = !socket.isEmpty();
         long patienceNanos = listening ? number(environment.getOrDefault("WATCHDOG_USEC", "")) * NANOS_PER_MICRO : 0;
@@ -77,19 +79,21 @@ public final class ServiceManager implements AutoCloseable {
 
     /** The service manager of this process, if it has one. */
     public static ServiceManager ofThisProcess() {
-        return new ServiceManager(List.of("systemd-notify"), System.getenv(), System::nanoTime);
+        String socket = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
+        return new ServiceManager(
+                new NotifySocket(socket, Program.Bounds.ofSystem(WORD_LIMIT)), System.getenv(), System::nanoTime);
     }
 
     /** Reports readiness. */
     public void ready(String status) {
-        tell(List.of("--ready", "--status=" + status));
+        tell(List.of("READY=1", "STATUS=" + status));
         remember(status);
     }
 
     /** Reports a status line if it changed. */
     public void status(String status) {
         if (remember(status)) {
-            tell(List.of("--status=" + status));
+            tell(List.of("STATUS=" + status));
         }
     }
 
@@ -145,10 +149,8 @@ public final class ServiceManager implements AutoCloseable {
     }
 
     private void send(List<String> words) {
-        List<String> all = new ArrayList<>(arguments);
-        all.addAll(words);
         try {
-            program.execute(all);
+            sender.send(words);
         } catch (IOException e) {
             LOG.warn("Notification {} to systemd failed: {}", words, e.getMessage());
         }
@@ -157,6 +159,7 @@ public final class ServiceManager implements AutoCloseable {
     /** Waits up to two seconds for pending notifications. */
     @Override
     public void close() {
+        inBackground(sender::close);
         messenger.shutdown();
         try {
             if (!messenger.awaitTermination(LAST_WORD_MILLIS_MAX, TimeUnit.MILLISECONDS)) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +31,9 @@ class ServiceManagerTest {
 
     private ServiceManager manager(Map<String, String> environment) {
         return new ServiceManager(
-                List.of("sh", "-c", "echo \"$*\" >>" + said, "systemd-notify"), environment, nanos::get);
+                words -> Files.writeString(said, String.join(" ", words) + "\n", StandardOpenOption.APPEND),
+                environment,
+                nanos::get);
     }
 
     @Test
@@ -44,7 +46,7 @@ class ServiceManagerTest {
             manager.stopping();
         }
         assertThat(Files.readAllLines(said))
-                .containsExactly("--ready --status=no leader", "--status=follows s2", "STOPPING=1");
+                .containsExactly("READY=1 STATUS=no leader", "STATUS=follows s2", "STOPPING=1");
     }
 
     @Test
