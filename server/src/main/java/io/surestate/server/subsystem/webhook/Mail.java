@@ -24,6 +24,9 @@ final class Mail {
     /** A line may have 998 bytes, and a character takes up to four. A longer one is broken at a space if there is one. */
     private static final String LONG_LINE = "\\G(?=.{201})(.{100,199} |.{200})";
 
+    /** RFC 5322 wants the zone as a number. */
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("EEE, d MMM uuuu HH:mm:ss xx", Locale.US);
+
     private Mail() {}
 
     /** Only the recipient, which has been validated, comes from a user into a header. */
@@ -36,7 +39,7 @@ final class Mail {
                 "From: " + config.from(),
                 "To: " + to.getSchemeSpecificPart(),
                 "Subject: Job " + number + " " + event + " on " + cluster,
-                "Date: " + DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)),
+                "Date: " + DATE.format(time.atOffset(ZoneOffset.UTC)),
                 "Message-ID: <" + delivery.getName() + "@" + cluster + ">",
                 "Auto-Submitted: auto-generated",
                 "MIME-Version: 1.0",
@@ -64,9 +67,10 @@ final class Mail {
         try {
             shell.execute(List.of(
                     "-c",
-                    "echo \"$MESSAGE\" | base64 -d | \"$0\" -i -- \"$1\"",
+                    "echo \"$MESSAGE\" | base64 -d | \"$0\" -i ${2:+-f \"$2\"} -- \"$1\"",
                     config.program().toString(),
-                    to.getSchemeSpecificPart()));
+                    to.getSchemeSpecificPart(),
+                    config.envelopeFrom()));
             return Answer.DELIVERED;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param program The absolute path of a program that is called as {@code sendmail -i -- ADDRESS}, with the message on its
  *     standard input; the same on all servers. Required.
  * @param from The sender's address. Required.
+ * @param envelopeFrom The envelope's sender, which gets bounces. The program then gets {@code -f SENDER} after {@code -i}. Default: none, so
+ *     the program decides.
  * @param domain Completes a recipient without {@code @}, such as the user's name. Default: none, so the program decides.
  * @param allowDomains The only domains to which jobs may send mail, besides {@code domain}. Default: any.
  */
-public record MailConfig(Path program, String from, String domain, List<String> allowDomains) {
+public record MailConfig(Path program, String from, String envelopeFrom, String domain, List<String> allowDomains) {
     static final String SCHEME = "mailto:";
 
     /** Less than RFC 5322 allows: nothing that a mail program takes for an option, a file, a pipe or a route. */
@@ -27,10 +29,12 @@ public record MailConfig(Path program, String from, String domain, List<String> 
     public MailConfig(
             @Nullable Path program,
             @Nullable String from,
+            @Nullable String envelopeFrom,
             @Nullable String domain,
             @Nullable List<String> allowDomains) {
         this.program = program == null ? Path.of("") : program;
         this.from = from == null ? "" : from;
+        this.envelopeFrom = envelopeFrom == null ? "" : envelopeFrom;
         this.domain = domain == null ? "" : domain.toLowerCase(Locale.ROOT);
         this.allowDomains = allowDomains == null
                 ? List.of()
@@ -39,6 +43,12 @@ public record MailConfig(Path program, String from, String domain, List<String> 
                         .toList();
         require(this.program.isAbsolute(), "program", this.program.toString(), "an absolute path");
         require(ADDRESS.matcher(this.from).matches(), "from", this.from, "an address such as hpc@example.org");
+        require(
+                this.envelopeFrom.isEmpty()
+                        || ADDRESS.matcher(this.envelopeFrom).matches(),
+                "envelopeFrom",
+                this.envelopeFrom,
+                "an address such as hpc@example.org");
         require(this.domain.isEmpty() || isDomain(this.domain), "domain", this.domain, "such as example.org");
         this.allowDomains.forEach(name -> require(isDomain(name), "allowDomains", name, "such as example.org"));
     }

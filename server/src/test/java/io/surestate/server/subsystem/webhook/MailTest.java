@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MailTest {
-    private static final MailConfig CONFIG =
-            new MailConfig(Path.of("/usr/sbin/sendmail"), "hpc@example.org", "example.org", List.of("Lab.example"));
+    private static final MailConfig CONFIG = new MailConfig(
+            Path.of("/usr/sbin/sendmail"), "hpc@example.org", null, "example.org", List.of("Lab.example"));
 
     private static List<String> admitted(Optional<MailConfig> config, String recipients) {
         Job.Builder job = Job.newBuilder().setPrincipal("alice");
@@ -75,7 +75,7 @@ class MailTest {
         Path program =
                 Files.writeString(directory.resolve("send mail"), "#!/bin/sh\n{ echo \"$*\"; cat; } >\"$0.out\"\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        MailConfig config = new MailConfig(program, "hpc@example.org", null, null);
+        MailConfig config = new MailConfig(program, "hpc@example.org", null, null, null);
         URI to = config.allowed("o'hara@example.org").orElseThrow();
         WebhookDelivery delivery = WebhookDelivery.newBuilder()
                 .setName("000000000000002a-000000-0-end")
@@ -90,15 +90,20 @@ class MailTest {
                 .isTrue();
 
         String[] parts = Files.readString(directory.resolve("send mail.out")).split("\n\n", 2);
-        assertThat(parts[0].lines()).startsWith("-i -- o'hara@example.org").contains("Subject: Job 42 failed on lab");
+        assertThat(parts[0].lines())
+                .startsWith("-i -- o'hara@example.org")
+                .contains("Subject: Job 42 failed on lab", "Date: Thu, 1 Jan 1970 00:00:00 +0000");
         assertThat(parts[0]).doesNotContain("train", "eve");
         assertThat(parts[1]).contains("Reason: größer  Bcc: eve . $(id)x");
         assertThat(parts[1].lines()).allMatch(line -> line.length() < 250);
+
+        Mail.send(new MailConfig(program, "hpc@example.org", "bounces@example.org", null, null), to, "");
+        assertThat(directory.resolve("send mail.out")).hasContent("-i -f bounces@example.org -- o'hara@example.org");
     }
 
     @Test
     void aFailureOfTheProgramIsNoDelivery() {
-        MailConfig config = new MailConfig(Path.of("/bin/false"), "hpc@example.org", null, null);
+        MailConfig config = new MailConfig(Path.of("/bin/false"), "hpc@example.org", null, null, null);
 
         assertThatThrownBy(() -> Mail.send(config, URI.create("mailto:bob"), "text"))
                 .hasMessageContaining("exit code 1");
