@@ -87,6 +87,11 @@ final class PrivateSshd {
                         + String.join("\n", lines) + "\n");
     }
 
+    /** Writes a file that the stack can include. */
+    void configureIncluded(String name, String line) throws IOException {
+        write("pam.d/" + name, line + "\n");
+    }
+
     /** Starts ssh, with both outputs as one. The words are options, and then the command. */
     Process ssh(String account, String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of("ssh", "-F", directory + "/ssh_config", "-l", account, "node"));

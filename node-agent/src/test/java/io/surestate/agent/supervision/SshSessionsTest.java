@@ -308,4 +308,33 @@ class SshSessionsTest {
         sshd.configure(sshd.adoptLine("session", data), variables);
         assertThat(ssh(ALICE, "true")).isEqualTo("0");
     }
+
+    @Test
+    void findsTheUsersOwnVariablesInIncludedFilesAndAuthRules() throws Exception {
+        String adopt = sshd.adoptLine("session", data);
+        String refusal = "user_readenv=1 (expected: before it)";
+        start(task(1, "alice"));
+        sshd.configureIncluded("outer", "session substack inner");
+        sshd.configureIncluded("inner", "session optional pam_env.so \\\n user_readenv=1");
+        sshd.configure("@include outer", adopt);
+        assertThat(ssh(ALICE, "true")).contains(refusal);
+        sshd.configure(adopt, "auth optional pam_env.so user_readenv=1");
+        assertThat(ssh(ALICE, "true")).contains(refusal);
+        sshd.configure("account include inner", "auth optional pam_env.so # user_readenv=1", adopt, "@include outer");
+        assertThat(ssh(ALICE, "true")).isEqualTo("0");
+    }
+
+    /** An account without rights stands in for root under SELinux. */
+    @Test
+    void namesADirectoryThatItMayNotRead() throws Exception {
+        Path hidden = Files.createDirectories(root.resolve("hidden/tasks/a-1"));
+        Files.setPosixFilePermissions(hidden, PosixFilePermissions.fromString("rwx------"));
+        ProcessBuilder adopt = new ProcessBuilder(
+                        "setpriv", "--reuid=1", "perl", "-", "--data-dir=" + root.resolve("hidden"))
+                .redirectInput(root.resolve("ssh/surestate-pam-adopt").toFile());
+        adopt.environment().putAll(Map.of("PAM_USER", "nobody", "PAM_TYPE", "account"));
+
+        assertThat(new String(adopt.start().getInputStream().readAllBytes(), UTF_8))
+                .contains(hidden + "/task.journal: permission denied", "SELinux");
+    }
 }
