@@ -18,6 +18,7 @@ record NodeResult(String node, String job, List<Comparison> comparisons) {
         all.addAll(RdmaChecks.of(node, output, job.getSpec().getNetwork().getIsolate()));
         all.addAll(MemoryChecks.of(
                 node, output, job.getSpec().getGroups(0).getResources().getMemoryBytes()));
+        all.addAll(HostChecks.of(output));
         return new NodeResult(node.name(), job.getName(), all);
     }
 
@@ -35,7 +36,7 @@ record NodeResult(String node, String job, List<Comparison> comparisons) {
         StringBuilder remedies = new StringBuilder();
         for (NodeResult result : results) {
             for (Comparison line : result.comparisons) {
-                table.row(result.node, line.check(), line.offered(), line.usable(), line.passed() ? "ok" : "FAILED");
+                table.row(result.node, line.check(), line.offered(), line.usable(), line.result());
                 line.remedies()
                         .forEach(remedy -> remedies.append(result.node + ", " + line.check() + ": " + remedy + "\n"));
             }

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         description = "Run a short job on each node, and compare what it can use with what the node offers.",
         footer = {
             "",
-            "It checks devices, the driver's library, RDMA ports, locked and shared memory, and NUMA nodes. The job is an ordinary one of yours, and takes the devices that are free. Each difference is printed with its remedy, and the exit code is then 1. -o name prints the nodes that failed.",
+            "It checks devices, the driver's library, RDMA ports, locked and shared memory, and NUMA nodes. The job is an ordinary one of yours, and takes the devices that are free. Each difference is printed with its remedy, and the exit code is then 1. -o name prints the nodes that failed. Without --image it also warns of settings of the host that break container steps or ssh to nodes; a warning fails no node.",
             "",
             "With --pairs it runs your command, usually a collective, on pairs of whole nodes instead. It then pairs each suspect with a node that passed, and names those that fail or are far slower twice. If the command prints the bus bandwidth as nccl-tests does, that is compared too. The exit code is 1 unless all nodes pass.",
             "",

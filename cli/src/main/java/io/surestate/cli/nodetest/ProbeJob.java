@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 final class ProbeJob {
     static final String GROUP = "probe";
 
-    private static final String SCRIPT = script();
+    private static final String SCRIPT = script("probe.sh");
+    private static final String HOST_SCRIPT = script("host.sh");
 
     /**
      * What all probes of one command have in common.
@@ -36,6 +37,7 @@ final class ProbeJob {
                 .flatMap(device -> device.getFilesList().stream())
                 .distinct()
                 .collect(Collectors.joining("\n"));
+        String script = options.image().isEmpty() ? "root=\n" + HOST_SCRIPT + "\n" + SCRIPT : SCRIPT;
         Job.Builder job = Job.newBuilder().setName(name);
         job.getSpecBuilder()
                 .setType(JobType.JOB_TYPE_BATCH)
@@ -47,7 +49,7 @@ final class ProbeJob {
                 .addNodeSelector("name=" + node.name())
                 .setImage(options.image())
                 .addAllImagePullSecrets(options.pullSecrets())
-                .addAllCommand(List.of("/bin/sh", "-c", SCRIPT, GROUP, files, String.join("\n", node.libraries())))
+                .addAllCommand(List.of("/bin/sh", "-c", script, GROUP, files, String.join("\n", node.libraries())))
                 .getResourcesBuilder()
                 .setMemoryBytes(node.memoryBytes())
                 .addAllDevices(requests(node.free().subList(0, node.requested())));
@@ -70,8 +72,8 @@ final class ProbeJob {
     }
 
     /** Without comments and empty lines, since each job stores it. */
-    private static String script() {
-        try (InputStream in = Objects.requireNonNull(ProbeJob.class.getResourceAsStream("probe.sh"))) {
+    static String script(String name) {
+        try (InputStream in = Objects.requireNonNull(ProbeJob.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .map(String::strip)
