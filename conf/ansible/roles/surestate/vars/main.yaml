@@ -6,6 +6,7 @@ surestate_package_names: >-
   {{ ['surestate-common', 'surestate-cli']
      + (['surestate-server'] if surestate_is_server | bool else [])
      + (['surestate-agent'] if surestate_is_agent | bool else []) }}
+surestate_has_zypper: "{{ ansible_facts.pkg_mgr | default('') is search('zypper') }}"
 surestate_formats:
   deb:
     suffix: _{{ surestate_version }}_all.deb
@@ -15,8 +16,10 @@ surestate_formats:
   rpm:
     suffix: -{{ surestate_version }}-1.noarch.rpm
     query: [rpm, --query, "--queryformat=installed %{VERSION}\n"]
-    install: [dnf, install, --assumeyes]
-    no_recommends: --setopt=install_weak_deps=False
+    install: >-
+      {{ ['zypper', '--non-interactive', 'install', '--allow-unsigned-rpm'] if surestate_has_zypper | bool
+         else ['dnf', 'install', '--assumeyes'] }}
+    no_recommends: "{{ '--no-recommends' if surestate_has_zypper | bool else '--setopt=install_weak_deps=False' }}"
 surestate_format: "{{ surestate_formats[surestate_package_format] }}"
 surestate_admin:
   SSCTL_CONFIG: "{{ surestate_cluster_dir }}/ssctl.yaml"

@@ -167,6 +167,7 @@ class LaunchersTest {
 
         assertThat(flags.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(nativeAccess);
         assertThat(flags.contains("-Xlog:cds=off")).isEqualTo(nativeAccess);
+        assertThat(flags.contains("--sun-misc-unsafe-memory-access=allow")).isEqualTo(compactHeaders);
         assertThat(flags.contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compactHeaders);
     }
 

@@ -1,10 +1,12 @@
 package io.surestate.agent.launch;
 
 import io.surestate.agent.host.Tools;
+import io.surestate.api.StepProtocol;
 import io.surestate.daemon.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,20 +31,18 @@ public final class ContainerStepSupport {
                 && Tools.path("ssctl").isEmpty()) {
             return Optional.of("ssctl is not installed");
         }
-        Program.Result result = new Program("setpriv", Program.Bounds.ofSystem(PROBE_LIMIT))
-                .run(List.of(
-                        "--reuid",
-                        NOBODY,
-                        "--regid",
-                        NOBODY,
-                        "--clear-groups",
-                        "unshare",
-                        "-Urm",
-                        "sh",
-                        "-c",
-                        OVERLAY));
-        return result instanceof Program.Output
+        return canMountOverlay(Program.Bounds.ofSystem(PROBE_LIMIT))
                 ? Optional.empty()
                 : Optional.of("accounts cannot mount an overlay in a user namespace");
+    }
+
+    /** Where AppArmor restricts user namespaces, steps have them through the profile of their program. */
+    static boolean canMountOverlay(Program.Bounds bounds) {
+        List<String> asNobody =
+                List.of("--reuid", NOBODY, "--regid", NOBODY, "--clear-groups", "unshare", "-Urm", "sh", "-c", OVERLAY);
+        List<String> inProfile = new ArrayList<>(List.of("-p", StepProtocol.CONTAINER_PROGRAM, "--", "setpriv"));
+        inProfile.addAll(asNobody);
+        return new Program("setpriv", bounds).run(asNobody) instanceof Program.Output
+                || new Program("aa-exec", bounds).run(inProfile) instanceof Program.Output;
     }
 }
