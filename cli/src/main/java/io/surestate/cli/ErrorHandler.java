@@ -11,6 +11,7 @@ import io.surestate.manifest.NearestKey;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.hardware.HardwareException;
+import io.surestate.slurm.commands.SlurmWording;
 import io.surestate.tls.TlsException;
 import java.io.PrintStream;
 import java.util.List;
@@ -26,16 +27,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Turns whatever a command threw into lines on standard error and an exit code. */
 final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
     private final PrintStream err;
-    private final Optional<String> slurmCommand;
+    private final Optional<SlurmWording> slurmCommand;
     private final Supplier<Optional<String>> loginFailure;
 
     /**
      * Creates the handler.
      *
-     * @param slurmCommand its name, if errors are to begin as Slurm's do
+     * @param slurmCommand is present if errors are to begin as Slurm's do
      * @param loginFailure why the command has no identity
      */
-    ErrorHandler(PrintStream err, Optional<String> slurmCommand, Supplier<Optional<String>> loginFailure) {
+    ErrorHandler(PrintStream err, Optional<SlurmWording> slurmCommand, Supplier<Optional<String>> loginFailure) {
         this.slurmCommand = slurmCommand;
         this.loginFailure = loginFailure;
         this.err = err;
@@ -60,6 +61,15 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             return refused(refused);
         }
         if (failure instanceof CliException error) {
+            String message = String.valueOf(error.getMessage());
+            Optional<String> unknownJob = slurmCommand.flatMap(wording -> wording.unknownJob(message));
+            if (unknownJob.isPresent()) {
+                err.println(unknownJob.get());
+                return error.exitCode();
+            }
+            if (message.startsWith("UNAVAILABLE: ")) {
+                announceOutage(false);
+            }
             boolean phrased = slurmCommand.isPresent() && !error.slurmPhrase().isEmpty();
             printError((phrased ? error.slurmPhrase() + ": " : "") + error.getMessage());
             return error.exitCode();
@@ -83,14 +93,26 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         return ExitCode.REFUSED;
     }
 
+    private void announceOutage(boolean outcomeUnknown) {
+        slurmCommand.ifPresent(wording -> err.println(wording.unavailable(outcomeUnknown)));
+    }
+
     private int refused(SurestateException refused) {
-        printError(
-                ErrorCodes.shortName(refused.code()) + ": " + refused.detail().getMessage());
+        int exitCode = exitCode(refused);
+        Optional<String> rule = slurmCommand.flatMap(
+                wording -> wording.brokenRule(refused.detail().getMessage()));
+        boolean noLogin = refused.code() == ErrorCode.ERROR_CODE_UNAUTHENTICATED
+                && loginFailure.get().isPresent();
+        if (rule.isEmpty() && (exitCode != ExitCode.REFUSED || noLogin)) {
+            announceOutage(refused.outcomeUnknown());
+        }
+        printError(rule.orElse("") + ErrorCodes.shortName(refused.code()) + ": "
+                + refused.detail().getMessage());
         if (refused.outcomeUnknown()) {
             err.println("The request may or may not have taken effect. Check its outcome: ssctl request get "
                     + refused.requestId() + "\nThe same command with --request-id " + refused.requestId()
                     + " is a safe retry and also returns the outcome.");
-            return ExitCode.OUTCOME_UNKNOWN;
+            return exitCode;
         }
         if (refused.code() == ErrorCode.ERROR_CODE_UNAUTHENTICATED
                 || refused.code() == ErrorCode.ERROR_CODE_UNAVAILABLE) {
@@ -100,6 +122,13 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         if (refused.code() != ErrorCode.ERROR_CODE_UNAVAILABLE
                 || refused.detail().getRetryable()) {
             advice(refused.code());
+        }
+        return exitCode;
+    }
+
+    private static int exitCode(SurestateException refused) {
+        if (refused.outcomeUnknown()) {
+            return ExitCode.OUTCOME_UNKNOWN;
         }
         return switch (refused.category()) {
             case ERROR_CATEGORY_UNAVAILABLE -> ExitCode.UNAVAILABLE;
@@ -159,6 +188,6 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
     }
 
     private void printError(String message) {
-        err.println(slurmCommand.map(name -> name + ": error: ").orElse("ssctl: ") + Tokens.redact(message));
+        err.println(slurmCommand.map(SlurmWording::prefix).orElse("ssctl: ") + Tokens.redact(message));
     }
 }

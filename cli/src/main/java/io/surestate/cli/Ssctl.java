@@ -3,6 +3,7 @@ package io.surestate.cli;
 import io.surestate.command.CliContext;
 import io.surestate.command.connect.Connection;
 import io.surestate.slurm.commands.SlurmCommands;
+import io.surestate.slurm.commands.SlurmWording;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -51,7 +52,12 @@ public final class Ssctl {
         }
         Optional<IntSupplier> slurm = SlurmCommands.plain(context, connection, words);
         if (slurm.isPresent()) {
-            return errorHandler(Optional.of(words.get(1))).run(() -> {
+            // Programs read the first line of the errors of Slurm's commands.
+            if (!context.interactive()) {
+                connection.waitSilently();
+            }
+            SlurmWording wording = new SlurmWording(words.get(1), words.subList(2, words.size()));
+            return errorHandler(Optional.of(wording)).run(() -> {
                 context.caller().begin("ssctl slurm " + words.get(1));
                 return slurm.get().getAsInt();
             });
@@ -91,7 +97,7 @@ public final class Ssctl {
                 .setErr(writer(context.err()));
     }
 
-    private ErrorHandler errorHandler(Optional<String> slurmCommand) {
+    private ErrorHandler errorHandler(Optional<SlurmWording> slurmCommand) {
         return new ErrorHandler(context.err(), slurmCommand, connection::loginFailure);
     }
 

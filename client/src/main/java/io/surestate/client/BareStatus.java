@@ -140,7 +140,9 @@ final class BareStatus {
         }
         Optional<String> noConnection = causes().filter(ConnectException.class::isInstance)
                 .reduce((outer, inner) -> inner)
-                .map(Throwable::getMessage);
+                .map(Throwable::getMessage)
+                // Newer JDKs name the system call.
+                .map(why -> why.replace(" (connect failed)", ""));
         return noConnection
                 .map(why -> failure(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,

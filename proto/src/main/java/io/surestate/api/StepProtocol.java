@@ -12,6 +12,7 @@ import java.util.List;
 public final class StepProtocol {
     public static final String STEP_PROGRAM = "surestate-step";
     public static final String CONTAINER_PROGRAM = "surestate-container";
+    public static final String JOIN_PROGRAM = "surestate-join";
     public static final String INTERACTIVE_PROGRAM = "surestate-interactive";
     public static final String CONTROL_PROGRAM = "surestate-step-control";
 
@@ -22,6 +23,7 @@ public final class StepProtocol {
     public static final String STATE_DIRECTORY = ".surestate-batch";
 
     public static final String ALLOCATION_FILE = "allocation";
+    public static final String VARIABLES_FILE = "variables";
     public static final String HOST_FILE = "hostfile";
     public static final String SLOTS_FILE = "slots";
     public static final String PRINTED_FILE = "printed";

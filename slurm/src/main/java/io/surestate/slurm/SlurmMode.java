@@ -53,6 +53,11 @@ public enum SlurmMode {
         return this == STRICT;
     }
 
+    /** {@code srun --jobid} starts a step even if its options ask for no more than one command. */
+    public boolean joinsJobsWithStep() {
+        return this == STRICT;
+    }
+
     /** Steps get only the variables that {@code sbatch --export} has named. */
     public boolean limitsStepsToExport() {
         return this == STRICT;

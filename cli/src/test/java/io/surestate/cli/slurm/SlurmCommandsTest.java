@@ -154,7 +154,6 @@ class SlurmCommandsTest {
         "srun --container-image=a.sqsh --container-name=../b true,NAME[:create|:exec|:no_exec]",
         "srun --container-remap-root true,only with --container-image",
         "srun --prolog=setup true,--task-prolog",
-        "srun --jobid=31 -n4 true,--ntasks",
         "sbatch --exclusive=usr,user",
         "sbatch --wait-all-nodes=yes,0 or 1",
         "sbatch --gpu-bind=nonone,per_task",

@@ -27,6 +27,7 @@ public final class Connection {
     private final CliContext context;
     private final UserFiles files;
     private Optional<String> loginFailure = Optional.empty();
+    private boolean silent;
 
     @Option(
             names = "--server",
@@ -193,7 +194,13 @@ public final class Connection {
         Optional<TlsStore> certificates = reader.certificates(used);
         Optional<HostLogin> host = plaintext || oidc.isPresent() || used.hasIdentity()
                 ? Optional.empty()
-                : HostLogin.find(context, given, certificates, limit, why -> loginFailure = Optional.of(why));
+                : HostLogin.find(
+                        context,
+                        given,
+                        certificates,
+                        limit,
+                        this::announceWait,
+                        why -> loginFailure = Optional.of(why));
         if (host.isPresent()) {
             HostLogin login = host.get();
             return session(
@@ -212,10 +219,18 @@ public final class Connection {
     }
 
     private void checkDefault(Endpoint local) {
-        DefaultServer.check(
-                local,
-                context.caller(),
-                advice -> context.err().println("ssctl: waiting up to " + TIMEOUT_DEFAULT + ", because " + advice));
+        DefaultServer.check(local, context.caller(), advice -> announceWait(TIMEOUT_DEFAULT + ", because " + advice));
+    }
+
+    /** Leaves out the line that tells of a long wait. */
+    public void waitSilently() {
+        silent = true;
+    }
+
+    private void announceWait(String limitAndCause) {
+        if (!silent) {
+            context.err().println("ssctl: waiting up to " + limitAndCause);
+        }
     }
 
     /** Returns why the login service gave no token to a command that went on without one. */
@@ -246,9 +261,8 @@ public final class Connection {
 
     private Session session(
             List<Endpoint> servers, Duration limit, Credentials credentials, Runnable beforeConnecting) {
-        Runnable onSlowCall = () -> context.err()
-                .println("ssctl: waiting up to " + Quantity.formatDuration(limit.toMillis()) + " for an answer from "
-                        + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
+        Runnable onSlowCall = () -> announceWait(Quantity.formatDuration(limit.toMillis()) + " for an answer from "
+                + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
         ClusterClient client = context.caller().client(servers, context.random(), credentials);
         return new Session(
                 client,

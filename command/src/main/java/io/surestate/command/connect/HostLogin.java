@@ -26,6 +26,7 @@ record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> toke
      * @param servers are the servers that the settings name
      * @param ca is the certificate authority that the settings name
      * @param limit is the time for which to wait for a service that is down
+     * @param announceWait gets the limit and the cause of a long wait
      * @param unexplained gets the failure of the first socket, which may explain a later refusal
      */
     static Optional<HostLogin> find(
@@ -33,6 +34,7 @@ record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> toke
             Optional<List<Endpoint>> servers,
             Optional<TlsStore> ca,
             Duration limit,
+            Consumer<String> announceWait,
             Consumer<String> unexplained) {
         LoginClient socket = LoginClient.of(context);
         if (!socket.exists()) {
@@ -41,7 +43,9 @@ record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> toke
         boolean mayNeedNone = context.caller().account().isSystem() || (ca.isEmpty() && areLocalBeside(servers, ""));
         LoginAnswer answer;
         try {
-            answer = mayNeedNone ? socket.ask(unexplained) : new LoginWait(context, limit).ask(socket, unexplained);
+            answer = mayNeedNone
+                    ? socket.ask(unexplained)
+                    : new LoginWait(context, limit, announceWait).ask(socket, unexplained);
         } catch (IOException failed) {
             if (mayNeedNone || ca.isPresent()) {
                 return Optional.empty();

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
  * Waits for a login service or an agent that restarts, as a command waits for a server.
  *
  * @param limit is the longest wait
+ * @param announce gets the limit and the cause of a long wait
  */
-record LoginWait(CliContext context, Duration limit) {
+record LoginWait(CliContext context, Duration limit, Consumer<String> announce) {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     /** A shorter wait passes without a message. */
     private static final Duration SILENT = Duration.ofSeconds(2);
@@ -43,9 +44,8 @@ record LoginWait(CliContext context, Duration limit) {
                 }
                 if (!announced && waited.compareTo(SILENT) >= 0) {
                     announced = true;
-                    context.err()
-                            .println("ssctl: waiting up to " + Quantity.formatDuration(limit.toMillis())
-                                    + " for the login service at " + all.paths().get(0));
+                    announce.accept(Quantity.formatDuration(limit.toMillis()) + " for the login service at "
+                            + all.paths().get(0));
                 }
                 context.pause().sleep(RETRY_INTERVAL);
             }

@@ -10,6 +10,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.Session;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -60,10 +61,19 @@ public final class RemoteCommand {
             }
             try (ExecCall call = session.exec(start.build())) {
                 if (input) {
-                    context.threads().newThread(() -> feed(call)).start();
+                    context.threads().newThread(() -> feed(context.in(), call)).start();
                 }
                 return copyOutput(call);
             }
+        }
+    }
+
+    /** Returns the exit code of a command that reads this input instead of the process's. */
+    public int run(ExecStart task, List<String> command, byte[] input) {
+        try (ExecCall call = session.exec(
+                task.toBuilder().setInput(true).addAllCommand(command).build())) {
+            feed(new ByteArrayInputStream(input), call);
+            return copyOutput(call);
         }
     }
 
@@ -86,9 +96,9 @@ public final class RemoteCommand {
         }
     }
 
-    private void feed(ExecCall call) {
+    private void feed(InputStream from, ExecCall call) {
         try {
-            send(context.in(), call);
+            send(from, call);
         } catch (IOException unreadable) {
             context.err().println("ssctl: input: cannot be read: " + unreadable.getMessage());
         }

@@ -43,6 +43,7 @@ record StepModules(SortedMap<String, String> texts) {
             "Input",
             "Interactive",
             "Job",
+            "Join",
             "Launcher",
             "Limits",
             "LocalSrun",

@@ -28,6 +28,7 @@ public final class StepRuntime {
             StepProtocol.STEP_PROGRAM,
             StepProtocol.CONTAINER_PROGRAM,
             StepProtocol.INTERACTIVE_PROGRAM,
+            StepProtocol.JOIN_PROGRAM,
             StepProtocol.CONTROL_PROGRAM,
             BatchSupervisor.PROGRAM,
             DISPATCHER);

@@ -17,6 +17,7 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobClassLookup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class ClassAdmission {
     public static Job admit(ClusterState state, Job job) {
         JobSpec spec = job.getSpec();
         if (spec.getJobClass().equals(JobClasses.NONE)) {
-            return JobClasses.assign(job, "", "", Map.of());
+            return JobClasses.assign(job, "", "", Collections.emptySortedMap());
         }
         if (ResourceKinds.JOB_CLASS.in(state).isEmpty() && JobClasses.of(spec).isEmpty()) {
             return job;

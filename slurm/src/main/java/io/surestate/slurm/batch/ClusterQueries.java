@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 /** Answers what Slurm's commands ask about one cluster: its nodes, its classes, and the names and users of its jobs. Not thread-safe. */
 public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
+    public static final String INVALID_ID = "Invalid job id specified";
+
     private static final int ACCOUNTS_BYTES_MAX = 1 << 20;
 
     private final Session session;
@@ -260,7 +262,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     }
 
     public static CliException invalidId(String id) {
-        return CliException.refused("NOT_FOUND: Invalid job id specified: " + id);
+        return CliException.refused("NOT_FOUND: " + INVALID_ID + ": " + id);
     }
 
     /** Returns the error for an id that was not found, which says if the job may have been purged. */

@@ -49,6 +49,10 @@ public final class ExportedEnvironment {
      * @param export has the items of {@code --export}; an empty list means ALL
      */
     static Map<String, String> of(List<String> export, Submitter submitter) {
+        return choose(export, submitter, false);
+    }
+
+    private static Map<String, String> choose(List<String> export, Submitter submitter, boolean withSecrets) {
         Map<String, String> chosen = new TreeMap<>();
         Set<String> withheld = new TreeSet<>();
         boolean inJob = submitter.environment().containsKey("SURESTATE_JOB_UID");
@@ -63,9 +67,10 @@ public final class ExportedEnvironment {
                         || ClusterTokens.occurIn(value, submitter)) {
                     return;
                 }
-                if (SECRET_NAME.matcher(name).matches()
-                        || URL_WITH_PASSWORD.matcher(value).find()
-                        || !Tokens.redact(value).equals(value)) {
+                if (!withSecrets
+                        && (SECRET_NAME.matcher(name).matches()
+                                || URL_WITH_PASSWORD.matcher(value).find()
+                                || !Tokens.redact(value).equals(value))) {
                     withheld.add(name);
                 } else {
                     chosen.put(stored, value);
@@ -82,6 +87,14 @@ public final class ExportedEnvironment {
                             + String.join(",", withheld));
         }
         return chosen;
+    }
+
+    /**
+     * Returns the variables that {@code srun --jobid} takes into a job. They are not stored, so the caller's own job gets likely
+     * secrets too.
+     */
+    public static Map<String, String> forStep(SlurmOptions options, Submitter submitter, boolean ownJob) {
+        return choose(items(options), submitter, ownJob);
     }
 
     /** The agent's programs restore the names that a job cannot store, such as that of the function {@code module}. */

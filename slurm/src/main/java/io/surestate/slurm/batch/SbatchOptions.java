@@ -42,7 +42,7 @@ public final class SbatchOptions {
             .keeping(ABBREVIATIONS + "be[gin] im[age-pull-secret] k[ill-on-invalid-dep]");
     public static final OptionSyntax SRUN = new OptionSyntax(
                     SHARED + UnsupportedOptions.IGNORED_BY_SRUN
-                            + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overlap exact whole jobid= relative|r= mpi= pty preserve-env|E het-group|pack-group= immediate|I? task-prolog= task-epilog= multi-prog disable-status|X quit-on-interrupt surestate-components surestate-relay surestate-own-job surestate-as-tasks",
+                            + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overlap exact whole jobid= relative|r= mpi= pty preserve-env|E het-group|pack-group= immediate|I? task-prolog= task-epilog= multi-prog disable-status|X quit-on-interrupt surestate-components surestate-joined surestate-relay surestate-own-job surestate-as-tasks",
                     UnsupportedOptions.REFUSED_BY_SRUN)
             .keeping(ABBREVIATIONS + "qu[iet] pa[rtition] di[stribution] im[mediate] st[op-grace] ");
 

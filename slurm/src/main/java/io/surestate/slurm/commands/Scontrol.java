@@ -24,8 +24,11 @@ import io.surestate.slurm.control.NodeControl;
 import io.surestate.slurm.control.ScontrolShell;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobDetails;
+import io.surestate.slurm.job.JobJson;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.JobSelection;
 import io.surestate.slurm.job.steps.StepId;
@@ -33,6 +36,10 @@ import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRequests;
 import io.surestate.slurm.job.steps.StepRow;
 import io.surestate.slurm.node.ClusterRecords;
+import io.surestate.slurm.node.License;
+import io.surestate.slurm.node.NodeColumns;
+import io.surestate.slurm.node.NodeJson;
+import io.surestate.slurm.node.NodeRow;
 import io.surestate.slurm.node.Partitions;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
@@ -51,7 +58,7 @@ import picocli.CommandLine.Command;
         description = {
             "Show and change jobs and nodes. Without a command, it reads commands from standard input.",
             "Commands: show, update, hold, release, requeue, requeuehold, top, write batch_script, pidinfo, listpids, ping, version, help.",
-            "Options: -o for one line per record, -d for a job's cores and devices, -v."
+            "Options: -o for one line per record, -d for a job's cores and devices, -v, and --json for jobs, nodes and licenses."
         },
         footer = {
             "",
@@ -65,10 +72,10 @@ import picocli.CommandLine.Command;
 final class Scontrol extends SlurmCommand {
 
     static final OptionSyntax SYNTAX =
-            new OptionSyntax("oneliner|o details|d all|a quiet|Q verbose|v local clusters|cluster|M=");
+            new OptionSyntax("oneliner|o details|d all|a quiet|Q verbose|v future|F json local clusters|cluster|M=");
     private static final String HELP = """
-            Usage: scontrol [-o] [-d] [-v] [COMMAND]
-              show job|step|node|partition|reservation|topology [NAME]
+            Usage: scontrol [-o] [-d] [-v] [--json] [COMMAND]
+              show job|step|node|partition|reservation|topology|licenses [NAME]
               show config
               show hostnames|hostlist|hostlistsorted HOSTS
               update JobId=IDS KEY=VALUE...      TimeLimit, TimeMin, Priority, Nice, ArrayTaskThrottle, Dependency,
@@ -113,6 +120,9 @@ final class Scontrol extends SlurmCommand {
         String subject = operands.stream().skip(verbs).collect(Collectors.joining(","));
         List<String> arguments = words.stream().skip(verbs).toList();
         JobControl control = new JobControl(context, connection);
+        if (!command.matches("show (jobs?|jobid|nodes?|lic(enses?)?)")) {
+            options.refuse("json", "only with show job, show node or show licenses");
+        }
         switch (command) {
             case "show hostname", "show hostnames", "show host" ->
                 hosts(subject).forEach(context.out()::println);
@@ -132,6 +142,8 @@ final class Scontrol extends SlurmCommand {
             case "show topology", "show topo" ->
                 connected(session ->
                         ClusterRecords.topology(NodeLists.all(session), subject).forEach(context.out()::println));
+            case "show lic", "show license", "show licenses" ->
+                connected(session -> showLicenses(session, subject, options));
             case "ping" -> connected(this::ping);
             case "show config", "show conf" -> connected(this::showConfig);
             case "hold", "uhold", "release" -> control.hold(arguments, !command.equals("release"));
@@ -176,7 +188,17 @@ final class Scontrol extends SlurmCommand {
         context.caller().awaitTurn();
         ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
         JobSelection selection = new JobSelection(cluster, options);
-        List<Job> jobs = ids.isEmpty() ? selection.live() : selection.require(JobSelection.ids(List.of(ids)), true);
+        List<Job> jobs = ids.isEmpty()
+                ? selection.recent(context.time().millis())
+                : selection.require(JobSelection.ids(List.of(ids)), true);
+        if (options.has("json")) {
+            JobJson.printQueue(
+                    "scontrol",
+                    selection.records(jobs, true),
+                    JobColumns.ofQueue(options, context.caller().zone(), context.time()::millis, uid -> 0),
+                    context.out());
+            return;
+        }
         if (jobs.isEmpty()) {
             if (!ids.isEmpty()) {
                 throw JobSelection.invalidId(ids);
@@ -185,7 +207,7 @@ final class Scontrol extends SlurmCommand {
         }
         JobDetails details =
                 new JobDetails(options, context.caller().zone(), context.time().millis(), cluster.mode());
-        List<JobRecord> rows = selection.records(jobs, !ids.isEmpty());
+        List<JobRecord> rows = selection.records(jobs, true);
         printHeading(session, rows.size(), options);
         rows.forEach(row -> print(details.lines(row).stream(), options));
     }
@@ -219,6 +241,16 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
+        if (options.has("json")) {
+            Partitions partitions = Partitions.of(session);
+            Columns<NodeRow> columns = NodeColumns.create(context.caller().zone());
+            SlurmJson.print(
+                    "scontrol",
+                    "nodes",
+                    nodes.stream().map(node -> NodeJson.ofNode(new NodeRow(node, partitions), columns)),
+                    context.out());
+            return;
+        }
         printHeading(session, nodes.size(), options);
         ClusterRecords.nodes(Partitions.of(session), nodes, context.caller().zone())
                 .forEach(lines -> print(lines.stream(), options));
@@ -248,6 +280,22 @@ final class Scontrol extends SlurmCommand {
                         one, context.caller().zone(), context.time().millis())
                         .stream(),
                 options));
+    }
+
+    private void showLicenses(Session session, String named, SlurmOptions options) {
+        List<License> licenses = License.all(session.status()).stream()
+                .filter(license -> named.isEmpty() || license.name().equals(named.replace('@', '.')))
+                .toList();
+        if (options.has("json")) {
+            SlurmJson.print("scontrol", "licenses", licenses.stream().map(License::json), context.out());
+        } else if (licenses.isEmpty() && !named.isEmpty()) {
+            throw CliException.refused("NOT_FOUND: License " + Names.shown(named) + " not found");
+        } else if (licenses.isEmpty()) {
+            context.out().println("No licenses configured in Slurm.");
+        } else {
+            licenses.forEach(license ->
+                    context.out().println(String.join(options.has("oneliner") ? " " : "\n    ", license.lines())));
+        }
     }
 
     private void ping(Session session) {

@@ -15,7 +15,6 @@ import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.Listing;
 import io.surestate.slurm.format.RowFormat;
 import io.surestate.slurm.format.SlurmConfig;
-import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobJson;
 import io.surestate.slurm.job.JobRecord;
@@ -43,13 +42,13 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List pending and running jobs.",
-            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, -s, --start, --json."
+            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, -s, --start, --json, --only-job-state."
         },
         footer = {"", "Examples:", "  ssctl slurm squeue --me", "  ssctl slurm squeue -h -j 17 -o '%%i %%T'"})
 final class Squeue extends SlurmCommand {
 
     static final OptionSyntax SYNTAX = new OptionSyntax(
-                    "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L="
+                    "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json only-job-state qos|q= clusters|cluster|M= licenses|L="
                             + Listing.OPTIONS)
             .keeping("j[obs]");
     private static final Map<String, String> VARIABLES = Map.of(
@@ -122,25 +121,24 @@ final class Squeue extends SlurmCommand {
             }
             List<Job> jobs = ids.isEmpty()
                     ? cluster.jobs().list(filter.get(), finishedToo)
-                    : selection.require(ids, finishedToo);
+                    : byId(selection, ids, finishedToo, options);
             if (options.has("start")) {
                 addExpectedStarts(session, expectedStarts);
             }
             List<JobRecord> rows = columns.sort(
                     lines.apply(jobs), Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
             if (options.has("json")) {
-                SlurmJson.print(
-                        "squeue",
-                        "jobs",
-                        rows.stream()
-                                .flatMap(row -> row.components().stream())
-                                .map(row -> JobJson.ofQueue(row, columns)),
-                        context.out());
+                JobJson.printQueue("squeue", rows, columns, context.out());
             } else {
                 format.print(rows, !options.has("noheader"), context.out());
             }
         });
         return ExitCode.DONE;
+    }
+
+    /** As in Slurm, an unknown id is no error with {@code --only-job-state}. */
+    private static List<Job> byId(JobSelection selection, List<String> ids, boolean finishedToo, SlurmOptions options) {
+        return options.has("only-job-state") ? selection.byId(ids, finishedToo) : selection.require(ids, finishedToo);
     }
 
     private int listSteps(SlurmOptions options) {
@@ -176,6 +174,9 @@ final class Squeue extends SlurmCommand {
     }
 
     private String defaultFormat(SlurmOptions options) {
+        if (options.has("only-job-state")) {
+            return "%.18i %.2t";
+        }
         if (options.has("start")) {
             return START;
         }

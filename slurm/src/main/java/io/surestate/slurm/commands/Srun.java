@@ -1,7 +1,9 @@
 package io.surestate.slurm.commands;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.CliContext;
@@ -14,6 +16,7 @@ import io.surestate.command.follow.OutputFollower;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.ContainerOptions;
 import io.surestate.slurm.batch.Distribution;
@@ -21,6 +24,7 @@ import io.surestate.slurm.batch.ExportedEnvironment;
 import io.surestate.slurm.batch.MultiProgram;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.step.ExitGuard;
 import io.surestate.slurm.step.Immediate;
@@ -32,6 +36,7 @@ import io.surestate.slurm.step.StepRelay;
 import io.surestate.slurm.submit.AttachedJob;
 import io.surestate.slurm.submit.InteractiveJob;
 import io.surestate.slurm.submit.JobInput;
+import io.surestate.slurm.submit.JoinedJob;
 import io.surestate.slurm.submit.SlurmErrors;
 import io.surestate.slurm.submit.SlurmSubmission;
 import io.surestate.slurm.submit.Verbosity;
@@ -113,7 +118,10 @@ final class Srun extends SlurmCommand {
             log(options).listOptions();
         }
         Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
-                .filter(own -> options.get("jobid").map(own::hasId).orElse(true));
+                .filter(own -> options.has(JoinedJob.OPTION)
+                        || options.get("jobid").stream()
+                                .allMatch(id -> own.uidIfNamed(id).isPresent()))
+                .map(own -> options.has("jobid") ? own.withSlurmVariables() : own);
         if (allocation.isPresent() || options.has("jobid")) {
             options.refuse("image-pull-secret", "none within a job; give it to sbatch or salloc");
         }
@@ -121,12 +129,7 @@ final class Srun extends SlurmCommand {
             return new Step(context, connection, allocation.get(), options).run();
         }
         if (options.has("jobid")) {
-            refuseWhatOneCommandIgnores(options);
-            return enter(
-                    JobNumbers.toUid(options.get("jobid").orElseThrow()),
-                    options.get("nodelist").orElse(""),
-                    options,
-                    submitter);
+            return join(words, options, submitter);
         }
         if (context.environment().containsKey("SURESTATE_JOB_UID")) {
             throw CliException.usage(
@@ -152,15 +155,50 @@ final class Srun extends SlurmCommand {
                 || context.environment().containsKey("SURESTATE_HOSTFILE");
     }
 
-    private static void refuseWhatOneCommandIgnores(SlurmOptions options) {
-        String reason = ", because --jobid runs one command as ssctl job exec does";
+    /** Returns the options that one command in the job's own environment cannot follow. */
+    private static List<String> beyondOneCommand(SlurmOptions options) {
+        List<String> names = new ArrayList<>();
         Stream.of("ntasks", "nodes", "ntasks-per-node")
-                .filter(name -> !options.list(name).equals(List.of("1")))
-                .forEach(name -> options.refuse(name, "1" + reason));
+                .filter(name -> options.has(name) && !options.list(name).equals(List.of("1")))
+                .forEach(names::add);
         Stream.of("input", "output", "error", "chdir", "multi-prog", "task-prolog", "task-epilog")
-                .forEach(name -> options.refuse(name, "none" + reason));
+                .filter(options::has)
+                .forEach(names::add);
         if (ExportedEnvironment.items(options).stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
-            options.refuse("export", "no variables" + reason);
+            names.add("export");
+        }
+        return names;
+    }
+
+    /** Runs a step in the job of {@code --jobid}, or else the command once, as {@code job exec} does. */
+    private int join(List<String> words, SlurmOptions options, Submitter submitter) {
+        String id = options.get("jobid").orElseThrow();
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            Job job = cluster.jobs()
+                    .find(id)
+                    .orElseThrow(() ->
+                            cluster.unknownJob(id).inSlurm("Unable to confirm allocation for job " + Names.shown(id)))
+                    .getJob();
+            if (SlurmState.of(job).isFinal()) {
+                throw CliException.refused("ILLEGAL_STATE: it is " + SlurmState.of(job))
+                        .inSlurm("Slurm job " + Names.shown(id) + " has expired");
+            }
+            List<String> beyond = beyondOneCommand(options);
+            boolean step = !beyond.isEmpty()
+                    || options.has("export")
+                    || options.has("ntasks-per-node")
+                    || options.hosts("nodelist").size() > 1
+                    || options.components().size() > 1
+                    || cluster.mode().joinsJobsWithStep();
+            if (step && JoinedJob.hasSteps(job)) {
+                return new JoinedJob(context, session, job).run(words, options, submitter);
+            }
+            beyond.forEach(name -> options.refuse(name, "one command, because this job has no steps"));
+            ExecStart task = RemoteCommand.task(
+                    job.getTenant(), job.getUid(), options.get("nodelist").orElse(""));
+            List<String> command = oneCommand(StepProtocol.CONTAINER_PROGRAM + " srun", options, submitter);
+            return new RemoteCommand(context, session).run(task, command, true, options.has("pty"));
         }
     }
 
@@ -269,15 +307,6 @@ final class Srun extends SlurmCommand {
 
     private Verbosity log(SlurmOptions options) {
         return new Verbosity("srun", options, context.err());
-    }
-
-    /** Runs the command once, as {@code job exec} does. */
-    private int enter(String job, String node, SlurmOptions options, Submitter submitter) {
-        List<String> command = oneCommand(StepProtocol.CONTAINER_PROGRAM + " srun", options, submitter);
-        try (Session session = connection.open()) {
-            return new RemoteCommand(context, session)
-                    .run(RemoteCommand.task(session.tenant(), job, node), command, true, options.has("pty"));
-        }
     }
 
     /** Returns the command as one task of a job: itself, or for a container a step that {@code srun} starts there. */

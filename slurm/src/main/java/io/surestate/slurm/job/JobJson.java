@@ -5,6 +5,7 @@ import io.surestate.command.input.Values;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.format.Tres;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,13 @@ public final class JobJson {
         exitCode();
     }
 
-    public static SlurmJson ofQueue(JobRecord row, Columns<JobRecord> columns) {
-        return new JobJson(row, columns).queue();
+    /** Prints the document of {@code squeue} or {@code scontrol}, with a record for each component. */
+    public static void printQueue(String command, List<JobRecord> rows, Columns<JobRecord> columns, PrintStream out) {
+        SlurmJson.print(
+                command,
+                "jobs",
+                rows.stream().flatMap(row -> row.components().stream()).map(row -> new JobJson(row, columns).queue()),
+                out);
     }
 
     public static SlurmJson ofAccounting(JobRecord row, Columns<JobRecord> columns, SlurmJson.Version version) {

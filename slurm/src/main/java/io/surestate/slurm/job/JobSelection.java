@@ -13,6 +13,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobIds;
 import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -136,6 +137,12 @@ public final class JobSelection {
     /** Returns the live jobs that may pass the filters. */
     public List<Job> live() {
         return cluster.jobs().list(inPresentState(), false);
+    }
+
+    /** Returns the live jobs, and those that ended within Slurm's MinJobAge. */
+    public List<Job> recent(long nowMillis) {
+        return cluster.jobs()
+                .list(inPresentState().setStartMillis(nowMillis - SlurmConfig.FINISHED_AGE_MAX.toMillis()), true);
     }
 
     public static boolean isArray(Job job) {

@@ -1,6 +1,7 @@
 package io.surestate.slurm.node;
 
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.input.Values;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmJson;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 
-/** Builds the records of {@code sinfo --json}, under Slurm's keys. */
+/** Builds the records of {@code sinfo --json} and {@code scontrol show node --json}, under Slurm's keys. */
 public final class NodeJson {
     /** The nodes of one record agree in these fields. */
     public static final List<String> COMMON =
@@ -25,6 +26,47 @@ public final class NodeJson {
 
     public static SlurmJson of(NodeRow row, Columns<NodeRow> columns) {
         return new NodeJson(row, columns).record();
+    }
+
+    /** Returns the record of one node in {@code scontrol show node --json}. */
+    public static SlurmJson ofNode(NodeRow row, Columns<NodeRow> columns) {
+        return new NodeJson(row, columns).node();
+    }
+
+    private SlurmJson node() {
+        NodeLists.Entry entry = row.first();
+        List.of(
+                        "name NodeName",
+                        "hostname NodeHostName",
+                        "address NodeAddr",
+                        "operating_system OS",
+                        "version Version",
+                        "gres Gres",
+                        "tres CfgTRES",
+                        "tres_used AllocTRES")
+                .forEach(pair -> json.put(pair.split(" ", 2)[0], text(pair.split(" ", 2)[1])));
+        List.of(
+                        "cpus CPUs",
+                        "effective_cpus CPUs",
+                        "alloc_cpus CPUAlloc",
+                        "sockets Sockets",
+                        "cores Cores",
+                        "threads Threads",
+                        "real_memory Memory",
+                        "alloc_memory AllocMem",
+                        "weight Weight")
+                .forEach(pair -> json.put(
+                        pair.split(" ", 2)[0], amounts(pair.split(" ", 2)[1]).getSum()));
+        return json.put("state", NodeColumns.flags(entry))
+                .put(
+                        "alloc_idle_cpus",
+                        amounts("CPUs").getSum() - amounts("CPUAlloc").getSum())
+                .number("free_mem", amounts("FreeMem").getSum())
+                .put("gres_used", text("Gres").isEmpty() ? "" : text("GresUsed"))
+                .put("features", Values.list(text("Features")))
+                .put("active_features", Values.list(text("Features")))
+                .put("partitions", Values.list(text("Partitions")))
+                .put("reason", NodeColumns.reason(entry).orElse(""));
     }
 
     private SlurmJson record() {

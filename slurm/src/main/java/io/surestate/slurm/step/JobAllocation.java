@@ -13,6 +13,7 @@ import io.surestate.slurm.batch.TaskCounts;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Describes the sbatch job that this process runs in, read from the files of the agent's {@code surestate-batch}.
@@ -78,6 +81,37 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         } catch (IOException unreadable) {
             throw CliException.refused("srun: the job's files cannot be read: " + unreadable.getMessage());
         }
+    }
+
+    /** Returns this job with those of Slurm's variables that the caller has unset, as programs do before {@code srun --jobid}. */
+    public JobAllocation withSlurmVariables() {
+        if (environment.containsKey("SLURM_JOB_ID")) {
+            return this;
+        }
+        Map<String, String> all = recorded("SLURM");
+        all.putAll(environment);
+        return new JobAllocation(all, state, hosts);
+    }
+
+    /** Returns the directory of the agent's programs, which the variables of {@code job exec} and of ssh do not name. */
+    String scripts() {
+        String name = "SURESTATE_SCRIPTS";
+        return (environment.containsKey(name) ? environment : recorded(name)).getOrDefault(name, "");
+    }
+
+    private Map<String, String> recorded(String prefix) {
+        Map<String, String> variables = new TreeMap<>();
+        Path file = state.resolve(StepProtocol.VARIABLES_FILE);
+        try {
+            String fields = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+            Stream.of(fields.split("\0", -1))
+                    .filter(field -> field.startsWith("variable " + prefix))
+                    .map(field -> field.substring("variable ".length()).split("=", 2))
+                    .forEach(pair -> variables.put(pair[0], pair[1]));
+        } catch (IOException unreadable) {
+            throw CliException.refused("srun: the job's files cannot be read: " + unreadable.getMessage());
+        }
+        return variables;
     }
 
     String variable(String name) {

@@ -287,7 +287,7 @@ public final class Step {
     }
 
     private Path program() {
-        return Path.of(job.variable("SURESTATE_SCRIPTS"), StepProtocol.STEP_PROGRAM);
+        return Path.of(job.scripts(), StepProtocol.STEP_PROGRAM);
     }
 
     private void startLocal(StepJournal journal, ByteString plan, Optional<ByteString> input) {
@@ -295,6 +295,9 @@ public final class Step {
         input.ifPresent(data -> write(journal.file(StepProtocol.INPUT_FILE), data));
         stops.add(() -> write(journal.file(StepProtocol.STOP_FILE), ByteString.EMPTY));
         ProcessBuilder supervisor = new ProcessBuilder(program().toString(), "run", journal.id());
+        job.environment().entrySet().stream()
+                .filter(variable -> variable.getKey().startsWith("SLURM"))
+                .forEach(variable -> supervisor.environment().putIfAbsent(variable.getKey(), variable.getValue()));
         supervisor.environment().remove(StepProtocol.WAITED_VARIABLE);
         try {
             results.add(supervisor.inheritIO().start().onExit().thenApply(Process::exitValue));

@@ -37,14 +37,18 @@ public final class SlurmErrors {
         if (refused.code() != ErrorCode.ERROR_CODE_UNSATISFIABLE) {
             return refused;
         }
-        String lead = switch (command) {
+        return CliException.refused(ErrorCodes.shortName(refused.code()) + ": "
+                        + refused.detail().getMessage())
+                .inSlurm(failedSubmission(command) + cause(options, group, cluster));
+    }
+
+    /** Returns the words before the cause for which this command could not submit its job. */
+    public static String failedSubmission(String command) {
+        return switch (command) {
             case "sbatch" -> "Batch job submission failed: ";
             case "salloc" -> "Job submit/allocate failed: ";
             default -> "Unable to allocate resources: ";
         };
-        return CliException.refused(ErrorCodes.shortName(refused.code()) + ": "
-                        + refused.detail().getMessage())
-                .inSlurm(lead + cause(options, group, cluster));
     }
 
     private static String cause(SlurmOptions options, TaskGroup group, ClusterQueries cluster) {

@@ -1,10 +1,8 @@
 package io.surestate.testkit.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.testkit.example.Repository;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,17 +28,9 @@ class PortalsTest extends TwoNodeSlurm {
                 """);
     }
 
-    private static Path checkout(String name, String needed) {
-        Path directory = Path.of(System.getenv().getOrDefault("SURESTATE_PORTALS", ""), name);
-        assumeTrue(
-                Files.isDirectory(directory) && Files.exists(Path.of(needed)),
-                "needs " + needed + ", and a checkout of " + name + " in the directory that SURESTATE_PORTALS names");
-        return directory;
-    }
-
     @Test
     void openOnDemandSubmitsListsAndCancels() throws Exception {
-        Path source = checkout("ood_core", "/usr/bin/ruby");
+        Path source = Checkouts.of("ood_core", "/usr/bin/ruby");
 
         assertThat(run("timeout 300 ruby '%s' '%s'"
                         .formatted(Repository.file("testkit/src/test/workflows/with_ood_core.rb"), source)))
@@ -57,7 +47,7 @@ class PortalsTest extends TwoNodeSlurm {
 
     @Test
     void batchspawnerStartsAndStopsAServer() throws Exception {
-        Path source = checkout("batchspawner", "/usr/lib/python3/dist-packages/jupyterhub");
+        Path source = Checkouts.of("batchspawner", "/usr/lib/python3/dist-packages/jupyterhub");
 
         assertThat(run("PYTHONPATH='%s' timeout 300 /usr/bin/python3 -B '%s'"
                         .formatted(source, Repository.file("testkit/src/test/workflows/with_batchspawner.py"))))

@@ -9,17 +9,18 @@ use strict;
 use warnings;
 use Config;
 use File::Path qw(remove_tree);
-use Step::Files qw(write_file);
+use Step::Files qw(encode_fields write_file);
 use Step::Gpus qw(number_gpus);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE decode_variables expand_file_name scripts_directory state_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
 use Step::Protocol qw(ALLOCATION_FILE HOST_FILE INTERACTIVE_PROGRAM NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
-    SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM WATCH_VARIABLE);
+    SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
 use Step::SlurmMode ();
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
 my %option;
+my %started_with = %ENV;
 
 sub lines {
     my ($path) = @_;
@@ -83,7 +84,6 @@ sub describe_components {
 
 sub prepare_environment {
     my ($script) = @_;
-    delete @ENV{ split /,/, $option{unset} // '' };
     # The shell of srun's own job would drop them, so its step decodes them. So does the command of an interactive job.
     decode_variables() if !$ENV{ +SRUN_JOB_VARIABLE } && $script ne "#!/bin/sh\nexec " . INTERACTIVE_PROGRAM . " hold\n";
     delete $ENV{SLURM_RESTART_COUNT} if Step::SlurmMode::unsets_first_restart_count() && !$ENV{SLURM_RESTART_COUNT};
@@ -92,8 +92,16 @@ sub prepare_environment {
     $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), $option{ssctl} // ()) // 'ssctl';
     $ENV{SURESTATE_JAVA} = executable($ENV{JAVA_HOME} ? "$ENV{JAVA_HOME}/bin/java" : (), on_path('java')) // '';
     @ENV{qw(SLURM_JOB_UID SLURM_JOB_GID SLURM_JOB_USER)} = ($<, $( + 0, $ENV{USER} // $<);
-    $ENV{SURESTATE_SCRIPTS} = $scripts;
     $ENV{PATH} = "$scripts/slurm:$ENV{PATH}";
+    return;
+}
+
+# Lets srun --jobid restore the job's variables. The others are in the task's environment, and may be secrets.
+sub record_variables {
+    my @changed = grep { /\ASLURM/ || ($started_with{$_} // '') ne $ENV{$_} } sort keys %ENV;
+    my @unset = grep { !exists $ENV{$_} } sort keys %started_with;
+    my $file = store(VARIABLES_FILE . '.part', encode_fields((map { "unset $_" } @unset), map { "variable $_=$ENV{$_}" } @changed));
+    rename $file, $file =~ s/[.]part\z//r;
     return;
 }
 
@@ -140,6 +148,7 @@ sub hold_node {
     my $stopped;
     $SIG{TERM} = sub { $stopped = 1 };
     forward_warning();
+    record_variables();
     sleep 1 until $stopped;
     pause(POLL_SECONDS) while kill 0, ranks();
     return 0;
@@ -150,6 +159,7 @@ sub run_script {
     my (@words) = @_;
     prepare_environment($words[0]);
     describe_components() if defined $option{component};
+    record_variables();
     my @command = script_command(@words);
     my $script = fork // die "sbatch: fork: $!\n";
     if (!$script) {
@@ -184,6 +194,8 @@ sub main {
     forward_signals();
     mkdir $state, 0700;
     describe_allocation();
+    delete @ENV{ split /,/, $option{unset} // '' };
+    $ENV{SURESTATE_SCRIPTS} = $scripts;
     my $status = $ENV{SURESTATE_INDEX} || $option{component} ? hold_node() : run_script(@words);
     remove_tree($state, { error => \my $ignored });
     unlink map { ($_, $_ . OLDER_COPY_SUFFIX) } map { $_ . STEP_OUTPUT_SUFFIX } $ENV{ +WATCH_VARIABLE } // ();

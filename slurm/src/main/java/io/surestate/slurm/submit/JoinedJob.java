@@ -1,0 +1,68 @@
+package io.surestate.slurm.submit;
+
+import io.surestate.api.BatchSupervisor;
+import io.surestate.api.StepProtocol;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.Job;
+import io.surestate.command.CliContext;
+import io.surestate.command.connect.Session;
+import io.surestate.command.exec.RemoteCommand;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.script.CallerLimits;
+import io.surestate.slurm.batch.ExportedEnvironment;
+import io.surestate.slurm.batch.SbatchJob;
+import io.surestate.slurm.options.SlurmOptions;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Starts a step in a job from outside it, by running {@code srun} in the job's first task through the agent's {@code surestate-join}. */
+public final class JoinedJob {
+
+    /** The srun in the job gets this option, since it is in the right job however {@code --jobid} spells the id. */
+    public static final String OPTION = "surestate-joined";
+
+    private final CliContext context;
+    private final Session session;
+    private final Job job;
+
+    public JoinedJob(CliContext context, Session session, Job job) {
+        this.context = context;
+        this.session = session;
+        this.job = job;
+    }
+
+    /** Returns whether the job has steps, which those of {@code ssctl job run} and those in one container have not. */
+    public static boolean hasSteps(Job job) {
+        return BatchSupervisor.runs(job.getSpec().getGroups(0));
+    }
+
+    /** Returns the exit code of an srun with these arguments. */
+    public int run(List<String> arguments, SlurmOptions options, Submitter submitter) {
+        ExecStart task = RemoteCommand.task(
+                job.getTenant(), job.getUid() + "/" + job.getSpec().getGroups(0).getName() + "/0", "");
+        String id = UUID.randomUUID().toString();
+        RemoteCommand remote = new RemoteCommand(context, session);
+        int code = remote.run(task, List.of(StepProtocol.JOIN_PROGRAM, "prepare", id), describe(options, submitter));
+        if (code != 0) {
+            return code;
+        }
+        List<String> words = new ArrayList<>(List.of(StepProtocol.JOIN_PROGRAM, "srun", id));
+        words.addAll(arguments);
+        return remote.run(task, words, true, options.has("pty"));
+    }
+
+    private byte[] describe(SlurmOptions options, Submitter submitter) {
+        List<String> fields = new ArrayList<>(List.of("folder " + submitter.directory()));
+        CallerLimits.read(submitter.caller(), submitter.environment())
+                .umask()
+                .ifPresent(mask -> fields.add("umask " + mask));
+        boolean own = SbatchJob.annotation(job, SbatchJob.USER)
+                .equals(Optional.of(submitter.caller().account().userName(submitter.environment())));
+        ExportedEnvironment.forStep(options, submitter, own)
+                .forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        return (String.join("\0", fields) + "\0").getBytes(StandardCharsets.UTF_8);
+    }
+}
