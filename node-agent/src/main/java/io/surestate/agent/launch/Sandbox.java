@@ -135,7 +135,7 @@ final class Sandbox {
     }
 
     /** The launcher's instructions for a task without an image. */
-    List<LaunchPlan.Field> hostFields(MpsLimits mps) throws IOException {
+    List<LaunchPlan.Field> hostFields(MpsLimits mps, List<Path> volumes) throws IOException {
         List<LaunchPlan.Field> fields = new ArrayList<>(List.of(new LaunchPlan.Field("ids", account.ids())));
         if (policy.isolate()) {
             add(
@@ -150,6 +150,7 @@ final class Sandbox {
             add(fields, "private", own);
             add(fields, "share", shared(mps.mounts()));
             add(fields, "expose", exposed());
+            add(fields, "expose", inDataDir(volumes));
             List<Path> hidden = hidden();
             // A private directory hides it already.
             SecretStore.base().filter(base -> isBelow(base, own)).ifPresent(hidden::remove);
@@ -188,6 +189,13 @@ final class Sandbox {
         return paths;
     }
 
+    /** An attach hook mounts a volume in the data directory so that only its task sees it. */
+    private List<Path> inDataDir(List<Path> volumes) {
+        return volumes.stream()
+                .filter(volume -> volume.normalize().startsWith(settings.dataDir()) && Files.exists(volume))
+                .toList();
+    }
+
     private List<Path> hidden() throws IOException {
         List<Path> paths = new ArrayList<>(
                 List.of(LOGIN_SESSIONS, realPath(settings.tenantCheckpoints()), realPath(settings.dataDir())));
@@ -199,7 +207,7 @@ final class Sandbox {
     }
 
     /** The mount sources of a task with an image. */
-    PinnedSources containerSources() throws IOException {
+    PinnedSources containerSources(List<Path> volumes) throws IOException {
         Map<Path, Path> trusted = new HashMap<>();
         if (task.hasCheckpoint() && settings.usesDefaultCheckpoints(task)) {
             Path base = settings.checkpointBase(task);
@@ -208,6 +216,9 @@ final class Sandbox {
             trusted.put(base.resolve(member), base.toRealPath().resolve(member));
         }
         trusted.put(directory.work(), directory.work().toRealPath());
+        for (Path volume : inDataDir(volumes)) {
+            trusted.put(volume, volume.toRealPath());
+        }
         return new PinnedSources(directory.bundle().resolve("pinned"), account, hidden(), trusted);
     }
 

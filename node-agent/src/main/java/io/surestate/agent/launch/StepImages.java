@@ -74,7 +74,7 @@ public record StepImages(DriverSettings settings, ContainerDrivers drivers, long
                                     task,
                                     directory,
                                     TaskAccount.lookUp(settings, task).account().orElseThrow())
-                            .containerSources()::checkLayout;
+                            .containerSources(List.of())::checkLayout;
             return Optional.of(
                     containers.images().resolve(local.get(), access, digest -> recordUse(directory, digest)));
         }

@@ -150,9 +150,9 @@ public final class TaskStart {
                         deviceFilter,
                         mps.applyTo(
                                 environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
-                        sandbox.isPresent() ? sandbox.get().hostFields(mps) : List.of())
+                        sandbox.isPresent() ? sandbox.get().hostFields(mps, launch.volumes()) : List.of())
                 : fromImage(launch, directory, checkpoints, mps, sandbox, user, found.groupName())
-                        .with(copierFields(task, directory, account, mps, sandbox));
+                        .with(copierFields(launch, directory, account, mps, sandbox));
         List<LaunchPlan.Field> ofStages = launch.instructions().stream()
                 .map(instruction -> new LaunchPlan.Field(instruction.kind(), instruction.value()))
                 .toList();
@@ -236,7 +236,7 @@ public final class TaskStart {
         directories.addAll(mps.mounts());
         directories.addAll(launch.volumes());
         Optional<PinnedSources> pins =
-                sandbox.isPresent() ? Optional.of(sandbox.get().containerSources()) : Optional.empty();
+                sandbox.isPresent() ? Optional.of(sandbox.get().containerSources(launch.volumes())) : Optional.empty();
         Accounts.Numbers account = Accounts.Numbers.of(directory.work());
         List<String> command = settings.containers()
                 .orElseThrow()
@@ -272,13 +272,9 @@ public final class TaskStart {
 
     /** The launcher of a container stays root, so its output files are written by a process like a task without an image. */
     private List<LaunchPlan.Field> copierFields(
-            DesiredTask task,
-            TaskDirectory directory,
-            Optional<Account> account,
-            MpsLimits mps,
-            Optional<Sandbox> sandbox)
+            Launch launch, TaskDirectory directory, Optional<Account> account, MpsLimits mps, Optional<Sandbox> sandbox)
             throws IOException {
-        TaskGroup group = task.getGroup();
+        TaskGroup group = launch.task().getGroup();
         if (group.getOutput().isEmpty() && group.getError().isEmpty()) {
             return List.of();
         }
@@ -288,7 +284,7 @@ public final class TaskStart {
             fields.add(new LaunchPlan.Field("submit", group.getSubmitDir()));
         }
         if (sandbox.isPresent()) {
-            fields.addAll(sandbox.get().hostFields(mps));
+            fields.addAll(sandbox.get().hostFields(mps, launch.volumes()));
         } else {
             account.ifPresent(own ->
                     fields.addAll(List.of(new LaunchPlan.Field("account", own.name()), LaunchOptions.group(own))));

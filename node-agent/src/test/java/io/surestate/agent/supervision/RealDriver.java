@@ -7,6 +7,7 @@ import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.TaskRunner;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
@@ -50,6 +51,16 @@ final class RealDriver implements AutoCloseable {
     void restart(String incarnation, ProcessDriver.Workers workers) {
         driver().close();
         staged = start(incarnation, workers);
+    }
+
+    /** As {@link #restart(String)}, with a further stage. */
+    void restart(String incarnation, TaskStage stage) {
+        driver().close();
+        staged = StagedDriver.start(
+                settings.apply(nodeId, incarnation),
+                scans,
+                new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run),
+                stage);
     }
 
     ProcessDriver driver() {

@@ -22,8 +22,11 @@ import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.CdiSpecs;
 import io.surestate.agent.oci.ContainerDrivers;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.stage.Launch;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.NetworkMode;
 import io.surestate.api.v1.NodeSpec;
@@ -412,6 +415,42 @@ class SandboxTest {
         temporary.getGroupBuilder().setSubmitDir("/tmp");
         assertThat(run(temporary))
                 .containsExactly(data.resolve("tasks/a-3/work").toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVolumeInTheDataDirectoryIsVisibleOnlyToItsTask(boolean inContainer) throws IOException {
+        Path volume = directory("agent/volumes/a-1", "rwxrwxrwx");
+        String script = "echo mine >" + volume + "/file" + STAY;
+        if (inContainer) {
+            assumeTrue(settings.containers().isPresent(), "runc is not installed");
+            groups = Optional.of(KernelGroups.orSkip(real.nodeId()));
+        }
+        real.restart("two", new VolumeOfFirstTask(volume));
+
+        run(inContainer ? container(script, directory("image", "rwxr-xr-x")) : task("alice", script));
+
+        assertThat(volume.resolve("file")).hasContent("mine");
+        assertThat(run(task("bob", "cat " + volume + "/file || echo hidden"))).containsExactly("hidden");
+    }
+
+    private record VolumeOfFirstTask(Path volume) implements TaskStage {
+        @Override
+        public String name() {
+            return "attach";
+        }
+
+        @Override
+        public EndCode failureCode() {
+            return EndCode.END_CODE_ATTACH_FAILED;
+        }
+
+        @Override
+        public void prestart(Launch launch) {
+            if (launch.allocationId().equals("a-1")) {
+                launch.addVolume(volume);
+            }
+        }
     }
 
     @Test
