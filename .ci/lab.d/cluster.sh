@@ -52,8 +52,8 @@ configure_agent() {
 clusterId: lab
 servers: ["$host_address:7300"]
 dataDir: /var/lib/surestate-agent
-drivers: {controlGroups: REQUIRED, user: nobody, images: [$shared], mounts: [$shared]${1:+, $1}}
-hooks: {prolog: {program: /usr/local/sbin/lab-prolog}}
+drivers: {controlGroups: REQUIRED, user: nobody, users: [daemon], images: [$shared], mounts: [$shared]${1:+, $1}}
+hooks: {prolog: {program: /usr/local/sbin/lab-prolog}, attach: {program: $volume_hook}, detach: {program: $volume_hook}}
 YAML
   # The optimizing compiler and the bytecode verifier slow down the start under emulation.
   echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"
