@@ -192,6 +192,7 @@ class LaunchersTest {
                 "sbatch",
                 "scancel",
                 "scontrol",
+                "sdiag",
                 "seff",
                 "sinfo",
                 "squeue",

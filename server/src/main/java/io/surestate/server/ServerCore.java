@@ -25,6 +25,7 @@ import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.server.subsystem.node.session.ChangedNodes;
 import io.surestate.server.subsystem.node.session.FailureDetector;
 import io.surestate.server.subsystem.scheduling.MigrationLoop;
+import io.surestate.server.subsystem.scheduling.SchedulerCounters;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.subsystem.watch.WatchFeed;
 import io.surestate.statemachine.StateEngine;
@@ -92,8 +93,10 @@ public final class ServerCore {
         ChangedNodes changedNodes = new ChangedNodes();
         ChangedJobs jobsToReconcile = new ChangedJobs();
         ChangedJobs jobsToSchedule = new ChangedJobs();
+        SchedulerCounters counters = new SchedulerCounters();
         watchFeed = new WatchFeed(at.memory().watchedChanges());
-        listeners.addAll(List.of(watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, finishedJobs, at.applied()));
+        listeners.addAll(List.of(
+                watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, counters, finishedJobs, at.applied()));
         applyLoop = new ApplyLoop(
                 at.memory().committedEntries(),
                 at.engineOpener(),
@@ -113,7 +116,7 @@ public final class ServerCore {
                 () -> at.notLeader().apply(log),
                 at.self(),
                 at.memory().desiredStates());
-        scheduling = new SchedulingLoop(leading, jobsToSchedule, at.historyReader(), agents.telemetry());
+        scheduling = new SchedulingLoop(leading, jobsToSchedule, counters, at.historyReader(), agents.telemetry());
         migration = new MigrationLoop(leading, DefaultScheduler.probing(), scheduling, agents.telemetry());
         controllers = new ControllerManager(
                 leading,

@@ -148,6 +148,26 @@ public enum SlurmMode {
         return this == STRICT;
     }
 
+    /** {@code --version} prints the release of Slurm that the commands follow. */
+    public boolean namesSlurmsVersion() {
+        return this == STRICT;
+    }
+
+    /** The cluster's name is its {@code clusterId}. */
+    public boolean namesClusterById() {
+        return this == STRICT;
+    }
+
+    /** GPUs have the forms of Slurm 24.11, such as {@code gres/gpu:2} in a request and {@code gpu:h100:3} on a node. */
+    public boolean printsGresAsSlurm() {
+        return this == STRICT;
+    }
+
+    /** A node's free memory is what its kernel has free, instead of what is not allocated. */
+    public boolean measuresFreeMemory() {
+        return this == STRICT;
+    }
+
     /** {@code --container-entrypoint} runs once on each node, instead of for each task. */
     public boolean runsEntrypointOncePerNode() {
         return this == STRICT;

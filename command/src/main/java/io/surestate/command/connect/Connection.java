@@ -5,6 +5,7 @@ import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
 import io.surestate.command.input.Durations;
 import io.surestate.command.oidc.LoginStore;
 import io.surestate.manifest.Quantity;
@@ -28,6 +29,7 @@ public final class Connection {
     private final UserFiles files;
     private Optional<String> loginFailure = Optional.empty();
     private boolean silent;
+    private boolean optional;
 
     @Option(
             names = "--server",
@@ -128,6 +130,13 @@ public final class Connection {
         return openWith(options());
     }
 
+    /** Opens a session for a question that the command can do without. It waits silently, and for no default server. */
+    public Session openIfConfigured() {
+        waitSilently();
+        optional = true;
+        return open();
+    }
+
     Session open(Credentials credentials) {
         return open(servers(), timeout(), credentials);
     }
@@ -219,7 +228,12 @@ public final class Connection {
     }
 
     private void checkDefault(Endpoint local) {
-        DefaultServer.check(local, context.caller(), advice -> announceWait(TIMEOUT_DEFAULT + ", because " + advice));
+        DefaultServer.check(local, context.caller(), advice -> {
+            if (optional) {
+                throw new CliException(ExitCode.UNAVAILABLE, "UNAVAILABLE: " + advice);
+            }
+            announceWait(TIMEOUT_DEFAULT + ", because " + advice);
+        });
     }
 
     /** Leaves out the line that tells of a long wait. */

@@ -22,7 +22,7 @@ record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
     /** A word of the command line of ssctl, of Slurm's commands, or of the programs that run a batch job and its steps. */
     private static final Pattern OWN_WORD =
             Pattern.compile("(?s)io\\.surestate\\.cli\\..*|.*/(bin/ssctl|ssctl-client\\.pl"
-                    + "|slurm/(sacct|sacctmgr|salloc|sbatch|scancel|scontrol|seff|sinfo|squeue|sreport|srun|sshare|sstat)"
+                    + "|slurm/(sacct|sacctmgr|salloc|sbatch|scancel|scontrol|sdiag|seff|sinfo|squeue|sreport|srun|sshare|sstat)"
                     + "|surestate-(batch|step|step-control|container|interactive|forward))");
 
     /** They report at an interval, whatever the job does. */

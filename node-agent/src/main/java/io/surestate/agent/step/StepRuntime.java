@@ -39,6 +39,7 @@ public final class StepRuntime {
             "sbatch",
             "scancel",
             "scontrol",
+            "sdiag",
             "seff",
             "sinfo",
             "squeue",

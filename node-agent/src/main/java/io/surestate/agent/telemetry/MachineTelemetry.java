@@ -42,6 +42,7 @@ public final class MachineTelemetry {
         Counters now = counters();
         Telemetry.Builder telemetry = Readings.of(before, now, devices.get()).toBuilder();
         bandwidth.sample(nanos.getAsLong()).ifPresent(telemetry::setMemoryBandwidthBytesPerSecond);
+        HostReadings.read(now.load()).ifPresent(telemetry::setHost);
         newest = new TelemetrySample(++samples, telemetry.build());
         before = Optional.of(now);
     }

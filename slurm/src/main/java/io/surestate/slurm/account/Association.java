@@ -1,6 +1,7 @@
 package io.surestate.slurm.account;
 
 import io.surestate.api.ClassAccess;
+import io.surestate.api.Quotas;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.GetQueueRequest;
@@ -14,6 +15,7 @@ import io.surestate.api.v1.UserShare;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.command.CliContext;
 import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmText;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +39,13 @@ import java.util.stream.Stream;
  * @param qos are the QOS of the cluster
  */
 public record Association(
-        TenantStatus status, String user, String home, List<String> lineage, UserShare share, List<JobClass> qos) {
+        String cluster,
+        TenantStatus status,
+        String user,
+        String home,
+        List<String> lineage,
+        UserShare share,
+        List<JobClass> qos) {
     private static final String DEFAULT_TENANT = "default";
     private static final double MILLION = 1e6;
 
@@ -79,6 +88,7 @@ public record Association(
         Map<String, String> parents = new HashMap<>();
         tenants.forEach(status ->
                 parents.put(status.getTenant().getName(), status.getTenant().getParent()));
+        String cluster = SlurmConfig.clusterName(session.status().getMeta());
         List<Association> rows = new ArrayList<>();
         for (TenantStatus status : tenants) {
             String account = status.getTenant().getName();
@@ -95,8 +105,8 @@ public record Association(
                     .forEach(shown::add);
             Map<String, UserShare> shares = shares(status);
             UserShare usual = status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount(status);
-            shown.forEach(name ->
-                    rows.add(new Association(status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
+            shown.forEach(name -> rows.add(
+                    new Association(cluster, status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
         }
         return rows;
     }
@@ -134,7 +144,7 @@ public record Association(
 
     public static Columns<Association> columns() {
         Columns<Association> columns = new Columns<>();
-        columns.add("Cluster", "", row -> SlurmConfig.CLUSTER_NAME);
+        columns.add("Cluster", "", Association::cluster);
         columns.add("Account Acct Org Organization", "", Association::account);
         columns.add("User", "", Association::user);
         columns.add("DefaultAccount DefAcct", "", Association::home);
@@ -156,6 +166,8 @@ public record Association(
                 "",
                 20,
                 row -> row.isUser() ? "" : SlurmText.tres(row.status.getTenant().getMax(), 0));
+        columns.add("GrpCPU GrpCPUs", "", row -> row.groupLimit(Quotas.CPU, SlurmText::cpus));
+        columns.add("GrpMem GrpMemory", "", row -> row.groupLimit(Quotas.MEMORY, bytes -> bytes / Values.MEBIBYTE));
         columns.add("MaxWall MaxWallDurationPerJob", "", 11, Association::maxWall);
         columns.add("QOS", "", row -> String.join(",", row.openQos()));
         columns.add(
@@ -163,7 +175,7 @@ public record Association(
                 "",
                 row -> row.access().defaultQos(row.qos).map(QosColumns::name).orElse(""));
         columns.add(
-                "Partition Descr Description MaxJobs MaxSubmit MaxSubmitJobs MaxTRES GrpJobs GrpTRESMins Flags",
+                "Partition Descr Description MaxJobs MaxSubmit MaxSubmitJobs MaxTRES GrpJobs GrpSubmit GrpSubmitJobs GrpTRESMins Flags",
                 "",
                 row -> "");
         return columns;
@@ -183,6 +195,12 @@ public record Association(
             return "";
         }
         return Long.toString(isUser() ? share.getDecayedCpuSeconds() : status.getDecayedCpuSeconds());
+    }
+
+    private String groupLimit(String resource, LongFunction<Long> unit) {
+        Long amount =
+                isUser() ? null : Quotas.amounts(status.getTenant().getMax()).get(resource);
+        return amount == null ? "" : unit.apply(amount).toString();
     }
 
     private String maxWall() {

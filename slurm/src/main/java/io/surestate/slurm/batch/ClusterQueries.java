@@ -31,6 +31,7 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobLookup;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -196,6 +197,11 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     @Override
     public SlurmMode mode() {
         return SlurmMode.of(meta());
+    }
+
+    @Override
+    public String clusterName() {
+        return SlurmConfig.clusterName(meta());
     }
 
     /** Returns whether the cluster or a node has this consumable resource. */

@@ -30,7 +30,6 @@ final class RequestVariables {
         env.put("SLURM_JOB_NAME", name);
         Segments.addVariable(options, env);
         env.put("SLURM_SUBMIT_HOST", submitter.host());
-        env.put("SLURM_CLUSTER_NAME", "surestate");
         env.put("SLURM_JOB_PARTITION", options.get("partition").orElse("all"));
         env.put("SLURM_TASKS_PER_NODE", TaskCounts.format(TaskCounts.distribute(share.tasks(), share.nodes())));
         if (share.tasks() > share.nodes() || options.has("ntasks") || options.has("ntasks-per-node")) {

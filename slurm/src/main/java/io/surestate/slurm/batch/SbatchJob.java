@@ -30,6 +30,7 @@ import io.surestate.command.script.DependencyList;
 import io.surestate.command.script.Gres;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,10 @@ public final class SbatchJob {
 
         default SlurmMode mode() {
             return SlurmMode.DEFAULT;
+        }
+
+        default String clusterName() {
+            return SlurmConfig.CLUSTER_NAME;
         }
 
         /** Returns at least one node for each combination of totals, pool and classes, which costs less than all nodes. */
@@ -214,6 +219,7 @@ public final class SbatchJob {
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
         Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
         environment.putAll(RequestVariables.of(options, share, name(), cluster.mode(), submitter));
+        environment.put("SLURM_CLUSTER_NAME", cluster.clusterName());
         // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
         environment.putIfAbsent("PERL_BADLANG", "0");
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));

@@ -5,11 +5,13 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.surestate.api.v1.Job;
 import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
+import io.surestate.slurm.control.JobInspection;
 import io.surestate.slurm.format.AccountingTable;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmJson;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List your jobs since midnight, including finished ones. In strict mode, root gets those of all users.",
-            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, --steps, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, --json."
+            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, --steps, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, -B, --json."
         },
         footer = {
             "",
@@ -52,10 +54,12 @@ import picocli.CommandLine.Command;
 final class Sacct extends SlurmCommand {
 
     static final OptionSyntax SYNTAX = new OptionSyntax(
-                    "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T"
+                    "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= batch-script|B helpformat|e verbose|v truncate|T"
                             + AccountingFilters.OPTIONS)
-            .keeping("j[obs] u[ser] c[lusters]");
+            .keeping("b[rief] j[obs] u[ser] c[lusters]");
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
+
+    private static final int RULE_CHARS = 80;
 
     Sacct(CliContext context, Connection connection) {
         super(context, connection);
@@ -69,10 +73,12 @@ final class Sacct extends SlurmCommand {
             context.out().print(AccountingFields.table());
             return ExitCode.DONE;
         }
+        if (options.has("batch-script")) {
+            return printScripts(options);
+        }
         Predicate<JobRecord> wanted = AccountingFilters.of(options);
         long now = context.time().millis();
-        Columns<JobRecord> columns =
-                JobColumns.ofAccounting(options, context.caller().zone(), now);
+        Columns<JobRecord> columns = JobColumns.ofAccounting(options, times(), now);
         // A bad format is refused before any request.
         table(options, columns, SlurmMode.DEFAULT, now);
         List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
@@ -97,6 +103,24 @@ final class Sacct extends SlurmCommand {
         return ExitCode.DONE;
     }
 
+    private int printScripts(SlurmOptions options) {
+        String ids = options.get("jobs")
+                .orElseThrow(() -> CliException.usage("--jobs: missing (expected: with --batch-script)"));
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            for (String id : JobSelection.ids(List.of(ids))) {
+                cluster.jobs().find(id).ifPresent(found -> {
+                    context.out().println("Batch Script for " + id + "\n" + "-".repeat(RULE_CHARS));
+                    context.out()
+                            .println(JobInspection.script(found.getJob())
+                                    .orElse("NONE")
+                                    .stripTrailing());
+                });
+            }
+        }
+        return ExitCode.DONE;
+    }
+
     private AccountingTable<StepAccounting.Line> table(
             SlurmOptions options, Columns<JobRecord> columns, SlurmMode mode, long nowMillis) {
         Columns<JobRecord> shown = mode.printsAccountingFieldsAsSlurm()
@@ -104,7 +128,7 @@ final class Sacct extends SlurmCommand {
                 : columns;
         boolean slurmsLong = options.has("long") && !options.has("format") && mode.hasLongFormatsOfSlurm();
         return new AccountingTable<>(
-                StepAccounting.columns(shown, context.caller().zone(), nowMillis),
+                StepAccounting.columns(shown, times(), nowMillis),
                 slurmsLong ? AccountingFields.LONG : AccountingFields.expand(format(options), columns, mode),
                 options);
     }
@@ -117,6 +141,7 @@ final class Sacct extends SlurmCommand {
                 Iterators.concat(parts.next().iterator(), Iterators.concat(Iterators.transform(parts, List::iterator)));
         SlurmJson.print(
                 "sacct",
+                cluster.clusterName(),
                 version,
                 "jobs",
                 Streams.stream(rows).map(row -> JobJson.ofAccounting(row, columns, version)),

@@ -4,13 +4,13 @@ import io.surestate.api.HostRanges;
 import io.surestate.api.Names;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListReservationsRequest;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.Version;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -25,7 +25,6 @@ import io.surestate.slurm.control.ScontrolShell;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmJson;
-import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobDetails;
 import io.surestate.slurm.job.JobJson;
@@ -38,6 +37,7 @@ import io.surestate.slurm.job.steps.StepRow;
 import io.surestate.slurm.node.ClusterRecords;
 import io.surestate.slurm.node.License;
 import io.surestate.slurm.node.NodeColumns;
+import io.surestate.slurm.node.NodeFacts;
 import io.surestate.slurm.node.NodeJson;
 import io.surestate.slurm.node.NodeRow;
 import io.surestate.slurm.node.Partitions;
@@ -162,9 +162,7 @@ final class Scontrol extends SlurmCommand {
             case "pidinfo" -> new JobInspection(context, connection).pidInfo(subject);
             case "listpids" ->
                 new LocalProcesses(context.caller()).list(arguments).forEach(context.out()::println);
-            case "version" -> {
-                var unused = new Version(context).call();
-            }
+            case "version" -> printVersion();
             case "help" -> context.out().print(HELP);
             default -> throw Values.bad("command", command, "one that scontrol help lists");
         }
@@ -194,8 +192,9 @@ final class Scontrol extends SlurmCommand {
         if (options.has("json")) {
             JobJson.printQueue(
                     "scontrol",
+                    cluster.clusterName(),
                     selection.records(jobs, true),
-                    JobColumns.ofQueue(options, context.caller().zone(), context.time()::millis, uid -> 0),
+                    JobColumns.ofQueue(options, times(), context.time()::millis, uid -> 0),
                     context.out());
             return;
         }
@@ -205,8 +204,7 @@ final class Scontrol extends SlurmCommand {
             }
             context.out().println("No jobs in the system");
         }
-        JobDetails details =
-                new JobDetails(options, context.caller().zone(), context.time().millis(), cluster.mode());
+        JobDetails details = new JobDetails(options, times(), context.time().millis(), cluster.mode());
         List<JobRecord> rows = selection.records(jobs, true);
         printHeading(session, rows.size(), options);
         rows.forEach(row -> print(details.lines(row).stream(), options));
@@ -215,7 +213,7 @@ final class Scontrol extends SlurmCommand {
     private void showSteps(String list, SlurmOptions options) {
         StepLookup.prepare(context);
         List<StepId> ids = StepId.all(List.of(list));
-        Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
+        Columns<StepRow> columns = StepRow.columns(times(), context.time()::millis, false);
         connected(session -> {
             ClusterQueries cluster = new ClusterQueries(session, context);
             List<StepRow> steps = new StepLookup(context, session, cluster).running(ids, options);
@@ -241,19 +239,19 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
+        NodeFacts facts = new NodeFacts(session);
         if (options.has("json")) {
-            Partitions partitions = Partitions.of(session);
-            Columns<NodeRow> columns = NodeColumns.create(context.caller().zone());
+            Columns<NodeRow> columns = NodeColumns.create(times());
             SlurmJson.print(
                     "scontrol",
+                    facts.clusterName(),
                     "nodes",
-                    nodes.stream().map(node -> NodeJson.ofNode(new NodeRow(node, partitions), columns)),
+                    nodes.stream().map(node -> NodeJson.ofNode(new NodeRow(node, facts), columns)),
                     context.out());
             return;
         }
         printHeading(session, nodes.size(), options);
-        ClusterRecords.nodes(Partitions.of(session), nodes, context.caller().zone())
-                .forEach(lines -> print(lines.stream(), options));
+        ClusterRecords.nodes(facts, nodes, times()).forEach(lines -> print(lines.stream(), options));
     }
 
     private void showPartitions(Session session, String named, SlurmOptions options) {
@@ -275,19 +273,22 @@ final class Scontrol extends SlurmCommand {
             }
             context.out().println("No reservations in the system");
         }
-        found.forEach(one -> print(
-                ClusterRecords.reservation(
-                        one, context.caller().zone(), context.time().millis())
-                        .stream(),
-                options));
+        found.forEach(one ->
+                print(ClusterRecords.reservation(one, times(), context.time().millis()).stream(), options));
     }
 
     private void showLicenses(Session session, String named, SlurmOptions options) {
-        List<License> licenses = License.all(session.status()).stream()
+        GetStatusResponse status = session.status();
+        List<License> licenses = License.all(status).stream()
                 .filter(license -> named.isEmpty() || license.name().equals(named.replace('@', '.')))
                 .toList();
         if (options.has("json")) {
-            SlurmJson.print("scontrol", "licenses", licenses.stream().map(License::json), context.out());
+            SlurmJson.print(
+                    "scontrol",
+                    SlurmConfig.clusterName(status.getMeta()),
+                    "licenses",
+                    licenses.stream().map(License::json),
+                    context.out());
         } else if (licenses.isEmpty() && !named.isEmpty()) {
             throw CliException.refused("NOT_FOUND: License " + Names.shown(named) + " not found");
         } else if (licenses.isEmpty()) {
@@ -304,9 +305,7 @@ final class Scontrol extends SlurmCommand {
 
     private void showConfig(Session session) {
         context.out()
-                .println("Configuration data as of "
-                        + SlurmText.time(
-                                context.time().millis(), context.caller().zone(), ""));
+                .println("Configuration data as of " + times().at(context.time().millis(), ""));
         SlurmConfig.of(session.status().getMeta())
                 .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }
@@ -315,10 +314,7 @@ final class Scontrol extends SlurmCommand {
     private void printHeading(Session session, int records, SlurmOptions options) {
         if (options.has("verbose") && !options.has("quiet")) {
             ClusterMeta meta = session.status().getMeta();
-            String time = SlurmText.time(
-                    meta.getTimeMillis() + meta.getWallOffsetMillis(),
-                    context.caller().zone(),
-                    "Unknown");
+            Object time = times().at(meta.getTimeMillis() + meta.getWallOffsetMillis(), "Unknown");
             context.out().println("last_update_time=" + time + ", records=" + records);
         }
     }

@@ -7,7 +7,6 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.batch.ClusterQueries;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.Tres;
 import io.surestate.slurm.job.JobRecord;
@@ -55,7 +54,7 @@ final class Seff extends SlurmCommand {
         long elapsed = record.withClockStepsSoFar(session, now).elapsedMillis(now);
         List<String> lines = new ArrayList<>(List.of(
                 "Job ID: " + record.id(),
-                "Cluster: " + SlurmConfig.CLUSTER_NAME,
+                "Cluster: " + record.cluster().clusterName(),
                 "User/Group: " + record.user().replaceAll("\\p{Cc}", "?") + "/"
                         + record.job().getTenant(),
                 "State: " + record.state()

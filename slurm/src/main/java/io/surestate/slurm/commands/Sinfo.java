@@ -14,6 +14,7 @@ import io.surestate.slurm.format.RowFormat;
 import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.node.ClusterRecords;
 import io.surestate.slurm.node.NodeColumns;
+import io.surestate.slurm.node.NodeFacts;
 import io.surestate.slurm.node.NodeJson;
 import io.surestate.slurm.node.NodeRow;
 import io.surestate.slurm.node.Partitions;
@@ -64,7 +65,7 @@ final class Sinfo extends SlurmCommand {
             options.addDefaults(context.environment(), Map.of("SINFO_FORMAT", "format"));
         }
         Predicate<NodeLists.Entry> wanted = filter(options);
-        Columns<NodeRow> columns = NodeColumns.create(context.caller().zone());
+        Columns<NodeRow> columns = NodeColumns.create(times());
         Optional<RowFormat<NodeRow>> given = options.has("format") || options.has("Format")
                 ? Optional.of(new RowFormat<>(columns, options, ""))
                 : Optional.empty();
@@ -75,14 +76,16 @@ final class Sinfo extends SlurmCommand {
                 return;
             }
             List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
-            Partitions partitions = Partitions.of(session);
+            NodeFacts facts = new NodeFacts(session);
+            Partitions partitions = facts.partitions();
             RowFormat<NodeRow> format = given.orElseGet(() -> new RowFormat<>(
                     columns, options, defaultFormat(options, all, partitions, listing.hasLongFormatOfSlurm(session))));
             if (showsEmptyPartitions(options, format)) {
                 all.addAll(partitions.placeholders(all).toList());
             }
             print(
-                    lines(inPartitions(all, partitions, options).filter(wanted), partitions, columns, format, options),
+                    facts,
+                    lines(inPartitions(all, partitions, options).filter(wanted), facts, columns, format, options),
                     columns,
                     format,
                     options);
@@ -99,7 +102,7 @@ final class Sinfo extends SlurmCommand {
     /** Joins the nodes that agree in the shown fields. */
     private static List<NodeRow> lines(
             Stream<NodeLists.Entry> nodes,
-            Partitions partitions,
+            NodeFacts facts,
             Columns<NodeRow> columns,
             RowFormat<NodeRow> format,
             SlurmOptions options) {
@@ -110,10 +113,9 @@ final class Sinfo extends SlurmCommand {
                         .toList();
         // The nodes are keyed by name, so that a line without a partition counts a node of several partitions once.
         Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
-        boolean byPartition = partitions.areClasses() && !options.has("Node");
+        boolean byPartition = facts.partitions().areClasses() && !options.has("Node");
         for (NodeRow single : columns.sort(
-                nodes.map(node -> new NodeRow(node, partitions)).toList(),
-                byPartition ? List.of("R", "n") : List.of("n"))) {
+                nodes.map(node -> new NodeRow(node, facts)).toList(), byPartition ? List.of("R", "n") : List.of("n"))) {
             String name = single.first().node().getName();
             List<String> key = Stream.concat(
                             Stream.of(options.has("Node") ? name : ""),
@@ -122,14 +124,24 @@ final class Sinfo extends SlurmCommand {
             rows.computeIfAbsent(key, absent -> new LinkedHashMap<>()).putIfAbsent(name, single.first());
         }
         return rows.values().stream()
-                .map(row -> new NodeRow(List.copyOf(row.values()), partitions))
+                .map(row -> new NodeRow(List.copyOf(row.values()), facts))
                 .toList();
     }
 
-    private void print(List<NodeRow> rows, Columns<NodeRow> columns, RowFormat<NodeRow> format, SlurmOptions options) {
+    private void print(
+            NodeFacts facts,
+            List<NodeRow> rows,
+            Columns<NodeRow> columns,
+            RowFormat<NodeRow> format,
+            SlurmOptions options) {
         List<NodeRow> sorted = columns.sort(rows, options.list("sort"));
         if (options.has("json")) {
-            SlurmJson.print("sinfo", "sinfo", sorted.stream().map(row -> NodeJson.of(row, columns)), context.out());
+            SlurmJson.print(
+                    "sinfo",
+                    facts.clusterName(),
+                    "sinfo",
+                    sorted.stream().map(row -> NodeJson.of(row, columns)),
+                    context.out());
         } else {
             format.print(sorted, !options.has("noheader"), context.out());
         }
@@ -141,7 +153,7 @@ final class Sinfo extends SlurmCommand {
                                         SchedulingGrpc.getListReservationsMethod(),
                                         ListReservationsRequest.getDefaultInstance())
                                 .getReservationsList(),
-                        context.caller().zone(),
+                        times(),
                         context.time().millis())
                 .stream()
                 .skip(options.has("noheader") ? 1 : 0)
@@ -184,6 +196,7 @@ final class Sinfo extends SlurmCommand {
         return state.equals("all")
                 || state.equals(NodeColumns.shortState(node))
                 || NodeColumns.state(node).startsWith(state)
+                || ("allocated".startsWith(state) && node.usage().getAllocations() > 0)
                 || (state.startsWith("no") && NodeColumns.state(node).equals("down"))
                 || NodeColumns.power(node).startsWith(state);
     }

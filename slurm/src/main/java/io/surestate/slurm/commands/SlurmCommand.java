@@ -1,15 +1,25 @@
 package io.surestate.slurm.commands;
 
+import com.google.common.base.Suppliers;
+import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.Version;
 import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.manifest.config.ConfigException;
+import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.format.SlurmJson;
+import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.options.UsageRequested;
+import io.surestate.tls.TlsException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Stack;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -28,6 +38,7 @@ abstract class SlurmCommand implements Callable<Integer> {
 
     final CliContext context;
     final Connection connection;
+    private final Supplier<SlurmTimes> times;
 
     @Parameters(
             paramLabel = "ARGUMENT",
@@ -37,6 +48,32 @@ abstract class SlurmCommand implements Callable<Integer> {
     SlurmCommand(CliContext context, Connection connection) {
         this.context = context;
         this.connection = connection;
+        this.times = Suppliers.memoize(() -> SlurmTimes.of(context));
+    }
+
+    final SlurmTimes times() {
+        return times.get();
+    }
+
+    /** Prints the version, which in strict mode is that of Slurm, because programs choose by it what they call. */
+    final int printVersion() {
+        if (!mode().namesSlurmsVersion()) {
+            return new Version(context).call();
+        }
+        context.out().println("slurm " + SlurmJson.Version.V24_11.release());
+        return ExitCode.DONE;
+    }
+
+    /** The version needs no cluster, so one that does not answer counts as not strict. */
+    private SlurmMode mode() {
+        if (context.environment().containsKey("SURESTATE_JOB_UID")) {
+            return SlurmMode.ofJob(context.environment());
+        }
+        try (Session session = connection.openIfConfigured()) {
+            return SlurmMode.of(session.status().getMeta());
+        } catch (SurestateException | CliException | ConfigException | TlsException unknown) {
+            return SlurmMode.DEFAULT;
+        }
     }
 
     final void setArguments(List<String> words) {
@@ -59,7 +96,7 @@ abstract class SlurmCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         if (arguments.equals(List.of("--version")) || arguments.equals(List.of("-V"))) {
-            return new Version(context).call();
+            return printVersion();
         }
         try {
             return run(arguments);

@@ -27,6 +27,7 @@ public final class SlurmCommands {
         commands.put("sacctmgr", () -> new Sacctmgr(context, connection));
         commands.put("sshare", () -> new Sshare(context, connection));
         commands.put("sreport", () -> new Sreport(context, connection));
+        commands.put("sdiag", () -> new Sdiag(context, connection));
         commands.put("sstat", () -> new Sstat(context, connection));
         commands.put("seff", () -> new Seff(context, connection));
         return commands;

@@ -66,6 +66,7 @@ public record SlurmWording(String command, List<String> arguments) {
         return switch (command) {
             case "squeue" -> LOAD_JOBS;
             case "sinfo" -> "slurm_load_partitions: ";
+            case "sdiag" -> "slurm_get_statistics: ";
             case "scontrol" -> ofScontrol();
             case "scancel" -> prefix() + "Kill job error: ";
             case "sbatch", "srun", "salloc" -> prefix() + SlurmErrors.failedSubmission(command);

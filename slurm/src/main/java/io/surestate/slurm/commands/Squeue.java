@@ -94,8 +94,8 @@ final class Squeue extends SlurmCommand {
         }
         AtomicLong now = new AtomicLong();
         Map<String, Long> expectedStarts = new HashMap<>();
-        Columns<JobRecord> columns = JobColumns.ofQueue(
-                options, context.caller().zone(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
+        Columns<JobRecord> columns =
+                JobColumns.ofQueue(options, times(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
         RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
         List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
@@ -128,7 +128,7 @@ final class Squeue extends SlurmCommand {
             List<JobRecord> rows = columns.sort(
                     lines.apply(jobs), Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
             if (options.has("json")) {
-                JobJson.printQueue("squeue", rows, columns, context.out());
+                JobJson.printQueue("squeue", cluster.clusterName(), rows, columns, context.out());
             } else {
                 format.print(rows, !options.has("noheader"), context.out());
             }
@@ -144,7 +144,7 @@ final class Squeue extends SlurmCommand {
     private int listSteps(SlurmOptions options) {
         StepLookup.prepare(context);
         options.refuse("json", "none with --steps");
-        Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
+        Columns<StepRow> columns = StepRow.columns(times(), context.time()::millis, false);
         RowFormat<StepRow> format = new RowFormat<>(columns, options, STEPS);
         List<StepId> ids = StepId.all(Stream.concat(
                         Stream.of("steps", "jobs").flatMap(name -> options.get(name).stream()),

@@ -58,14 +58,16 @@ final class Sreport extends SlurmCommand {
         ReportRequest request = ReportRequest.parse(
                 operands.subList(2, operands.size()),
                 context.time().instant().atZone(context.caller().zone()));
-        options.get("cluster")
-                .or(() -> Optional.ofNullable(request.conditions().get("clusters")))
-                .filter(names -> Collections.disjoint(Values.list(names), List.of(SlurmConfig.CLUSTER_NAME, "all")))
-                .ifPresent(names -> {
-                    throw Values.bad("cluster", names, SlurmConfig.CLUSTER_NAME + ", the only one that it reports on");
-                });
         UsageReport report = new UsageReport(options, request);
         try (Session session = connection.open()) {
+            String cluster = SlurmConfig.clusterName(session.status().getMeta());
+            options.get("cluster")
+                    .or(() -> Optional.ofNullable(request.conditions().get("clusters")))
+                    .filter(names ->
+                            Collections.disjoint(Values.list(names), List.of(cluster, SlurmConfig.CLUSTER_NAME, "all")))
+                    .ifPresent(names -> {
+                        throw Values.bad("cluster", names, cluster + ", the only one that it reports on");
+                    });
             ListUsageSumsResponse sums = UsageSums.read(
                     session,
                     ListUsageSumsRequest.newBuilder()
@@ -74,7 +76,7 @@ final class Sreport extends SlurmCommand {
                             .setEndMillis(request.endMillis())
                             .addBy(UsageDimension.USAGE_DIMENSION_TENANT)
                             .addBy(UsageDimension.USAGE_DIMENSION_USER));
-            report.print(kind, sums, parents(session), context.out());
+            report.print(kind, cluster, sums, parents(session), context.out());
             if (!options.has("quiet")) {
                 UsageSums.caveats(sums, request.startMillis(), request.zone()).forEach(this::warn);
                 if (sums.getRestricted()) {

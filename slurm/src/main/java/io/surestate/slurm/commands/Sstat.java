@@ -58,7 +58,7 @@ final class Sstat extends SlurmCommand {
         if (ids.isEmpty()) {
             throw CliException.usage("job: missing (expected: -j with job ids)");
         }
-        Columns<StepRow> ofSteps = StepRow.columns(context.caller().zone(), context.time()::millis, true);
+        Columns<StepRow> ofSteps = StepRow.columns(times(), context.time()::millis, true);
         Columns<Line> columns = columns()
                 .derive((column, line) -> line.step()
                         .map(step -> ofSteps.has(column.name())

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.util.List;
+import java.util.Optional;
 
 /** Runs the subcommands of scontrol that tell about one job: {@code pidinfo} and {@code write batch_script}. */
 public record JobInspection(CliContext context, Connection connection) {
@@ -66,9 +67,7 @@ public record JobInspection(CliContext context, Connection connection) {
                 throw CliException.refused("NOT_FOUND: "
                         + Names.message("job", id, "a job with its script, but that was purged from the history"));
             }
-            TaskGroup group = job.getSpec().getGroups(0);
-            script = BatchSupervisor.script(group)
-                    .filter(text -> !BatchSupervisor.isAttached(group) && !text.equals(SbatchJob.SRUN_SCRIPT))
+            script = script(job)
                     .orElseThrow(() -> CliException.refused("NOT_FOUND: "
                             + Names.message("job", id, "a job of sbatch without an image, whose script you may read")));
         }
@@ -82,6 +81,13 @@ public record JobInspection(CliContext context, Connection connection) {
             throw CliException.refused(Names.message("file", file, "one that you can write"));
         }
         context.out().println("batch script for job " + id + " written to " + file);
+    }
+
+    /** Returns the script of a batch job, unless it is hidden from the caller or was purged. */
+    public static Optional<String> script(Job job) {
+        TaskGroup group = job.getSpec().getGroups(0);
+        return BatchSupervisor.script(group)
+                .filter(text -> !BatchSupervisor.isAttached(group) && !text.equals(SbatchJob.SRUN_SCRIPT));
     }
 
     private static Job find(ClusterQueries cluster, String id) {

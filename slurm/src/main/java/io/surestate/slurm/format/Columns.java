@@ -39,6 +39,14 @@ public final class Columns<T> {
         }
     }
 
+    /** Holds a value that is printed as its text and sorted by its key. */
+    record Keyed(String text, long key) {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
     /**
      * Adds a field.
      *
@@ -117,8 +125,12 @@ public final class Columns<T> {
         for (String key : keys) {
             Column<T> column = get(key.replaceFirst("^[-+]", ""));
             IdentityHashMap<T, String> texts = new IdentityHashMap<>();
-            Comparator<T> next =
-                    Comparator.comparing(row -> texts.computeIfAbsent(row, absent -> sortable(column.text(row))));
+            Comparator<T> next = Comparator.comparing(row -> texts.computeIfAbsent(
+                    row,
+                    absent -> sortable(
+                            column.value().apply(row) instanceof Keyed keyed
+                                    ? Long.toString(keyed.key())
+                                    : column.text(row))));
             orders.add(key.startsWith("-") ? next.reversed() : next);
         }
         return orders.stream()

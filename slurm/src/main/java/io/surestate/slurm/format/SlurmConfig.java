@@ -18,10 +18,14 @@ public final class SlurmConfig {
 
     private SlurmConfig() {}
 
+    public static String clusterName(ClusterMeta meta) {
+        return SlurmMode.of(meta).namesClusterById() ? meta.getClusterId() : CLUSTER_NAME;
+    }
+
     public static SortedMap<String, Object> of(ClusterMeta meta) {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
-        keys.put("ClusterName", CLUSTER_NAME);
+        keys.put("ClusterName", clusterName(meta));
         keys.put(
                 "DependencyParameters",
                 SlurmMode.of(meta).keepsUnsatisfiableJobPending() ? "(null)" : "kill_invalid_depend");
@@ -39,6 +43,7 @@ public final class SlurmConfig {
                 "PriorityDecayHalfLife",
                 SlurmText.duration(JobFacts.settings(meta).getHalfLifeMillis()));
         keys.put("PriorityType", "priority/surestate");
+        keys.put("ProctrackType", "proctrack/surestate");
         keys.put("PropagateResourceLimits", "(null)");
         keys.put("PropagateResourceLimitsExcept", "MEMLOCK");
         keys.put("SchedulerParameters", "enable_user_top");

@@ -36,14 +36,19 @@ public final class SlurmJson {
             this.release = release;
             this.parser = parser;
         }
+
+        public String release() {
+            return release;
+        }
     }
 
-    public static void print(String command, String key, Stream<SlurmJson> records, PrintStream out) {
-        print(command, Version.V24_11, key, records, out);
+    public static void print(String command, String cluster, String key, Stream<SlurmJson> records, PrintStream out) {
+        print(command, cluster, Version.V24_11, key, records, out);
     }
 
     /** Prints the whole document, whose records are under {@code key}. It holds one record at a time. */
-    public static void print(String command, Version version, String key, Stream<SlurmJson> records, PrintStream out) {
+    public static void print(
+            String command, String cluster, Version version, String key, Stream<SlurmJson> records, PrintStream out) {
         try (JsonGenerator json = MAPPER.writerWithDefaultPrettyPrinter()
                 .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
                 .without(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT)
@@ -55,7 +60,7 @@ public final class SlurmJson {
             }
             json.writeEndArray();
             for (Map.Entry<String, JsonNode> field :
-                    trailer(command, version).root.properties()) {
+                    trailer(command, cluster, version).root.properties()) {
                 json.writeFieldName(field.getKey());
                 json.writeTree(field.getValue());
             }
@@ -67,10 +72,17 @@ public final class SlurmJson {
         out.println();
     }
 
-    private static SlurmJson trailer(String command, Version version) {
+    /** Prints this object as the whole document. */
+    public void print(String command, String cluster, PrintStream out) {
+        out.println(root.deepCopy()
+                .setAll(trailer(command, cluster, Version.V24_11).root)
+                .toPrettyString());
+    }
+
+    private static SlurmJson trailer(String command, String cluster, Version version) {
         return new SlurmJson()
                 .put("meta/command", List.of(command))
-                .put("meta/slurm/cluster", SlurmConfig.CLUSTER_NAME)
+                .put("meta/slurm/cluster", cluster)
                 .put("meta/slurm/version/major", version.major)
                 .put("meta/slurm/version/minor", version.minor)
                 .put("meta/slurm/version/micro", "0")

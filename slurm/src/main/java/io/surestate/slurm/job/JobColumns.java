@@ -13,11 +13,10 @@ import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.FileNames;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.format.Tres;
 import io.surestate.slurm.options.SlurmOptions;
-import java.time.ZoneId;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -30,18 +29,18 @@ public final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
     private final LegacyWaitReasons reasons = new LegacyWaitReasons();
-    private final ZoneId zone;
+    private final SlurmTimes times;
     private final LongSupplier now;
     private final LongFunction<String> size;
 
     private JobColumns(
             SlurmOptions options,
-            ZoneId zone,
+            SlurmTimes times,
             LongSupplier now,
             LongFunction<String> duration,
             String unknown,
             ToLongFunction<String> expectedStart) {
-        this.zone = zone;
+        this.times = times;
         this.size = options.get("units", SlurmText::sizeIn)
                 .orElse(options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size);
         this.expectedStart = expectedStart;
@@ -49,7 +48,7 @@ public final class JobColumns {
         identity();
         status();
         resources();
-        times(duration, unknown);
+        addTimes(duration, unknown);
         PortalColumns.addTo(columns);
     }
 
@@ -59,16 +58,16 @@ public final class JobColumns {
      * @param expectedStart gives the start of a pending job by its uid, or 0 if it is unknown
      */
     public static Columns<JobRecord> ofQueue(
-            SlurmOptions options, ZoneId zone, LongSupplier now, ToLongFunction<String> expectedStart) {
+            SlurmOptions options, SlurmTimes times, LongSupplier now, ToLongFunction<String> expectedStart) {
         Columns<JobRecord> columns =
-                new JobColumns(options, zone, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
+                new JobColumns(options, times, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
         RequestColumns.addTo(columns);
         return columns;
     }
 
-    public static Columns<JobRecord> ofAccounting(SlurmOptions options, ZoneId zone, long nowMillis) {
+    public static Columns<JobRecord> ofAccounting(SlurmOptions options, SlurmTimes times, long nowMillis) {
         Columns<JobRecord> columns =
-                new JobColumns(options, zone, () -> nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
+                new JobColumns(options, times, () -> nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
         // Slurm's accounting knows no COMPLETING, and TorchX fails on it.
         columns.add(
                 "T State JobState",
@@ -130,7 +129,7 @@ public final class JobColumns {
         columns.add("a Account", "ACCOUNT", row -> row.job().getTenant());
         columns.add("P Partition", "PARTITION", JobColumns::partition);
         columns.add("q QOS", "QOS", JobColumns::qos);
-        columns.add("Cluster", "CLUSTER", row -> SlurmConfig.CLUSTER_NAME);
+        columns.add("Cluster", "CLUSTER", row -> row.cluster().clusterName());
         columns.add(
                 "k Comment",
                 "COMMENT",
@@ -197,7 +196,8 @@ public final class JobColumns {
                 "TRES_PER_NODE",
                 row -> row.requested().gpus() == 0
                         ? "N/A"
-                        : "gres:gpu:" + Tres.gpus(row.group().getResources()));
+                        : (row.cluster().mode().printsGresAsSlurm() ? "gres/gpu:" : "gres:gpu:")
+                                + Tres.gpus(row.group().getResources()));
         columns.add("TRES tres-alloc AllocTRES", "TRES_ALLOC", row -> tres(row.allocated(), row));
         columns.add("ReqTRES", "TRES_ALLOC", row -> tres(row.requested(), row));
         columns.add(
@@ -206,7 +206,7 @@ public final class JobColumns {
                 row -> SlurmText.orNull(String.join("&", row.group().getNodeSelectorList())));
     }
 
-    private void times(LongFunction<String> duration, String unknown) {
+    private void addTimes(LongFunction<String> duration, String unknown) {
         columns.add("M TimeUsed Elapsed RunTime", "TIME", row -> duration.apply(elapsed(row)));
         columns.add("ElapsedRaw", "", row -> elapsed(row) / 1_000);
         columns.add("CPUTime", "", row -> duration.apply(elapsed(row) * cpus(row)));
@@ -220,44 +220,35 @@ public final class JobColumns {
                 "V Submit SubmitTime",
                 "SUBMIT_TIME",
                 19,
-                row -> SlurmText.time(row.run().submitMillis(), zone, unknown));
+                row -> times.at(row.run().submitMillis(), unknown));
         columns.add(
                 "S Start StartTime",
                 "START_TIME",
                 19,
-                row -> SlurmText.time(
+                row -> times.at(
                         Math.max(
                                 row.run().startMillis(),
                                 expectedStart.applyAsLong(row.job().getUid())),
-                        zone,
                         unknown));
-        columns.add(
-                "Eligible EligibleTime",
-                "ELIGIBLE_TIME",
-                19,
-                row -> SlurmText.time(row.eligibleMillis(), zone, unknown));
+        columns.add("Eligible EligibleTime", "ELIGIBLE_TIME", 19, row -> times.at(row.eligibleMillis(), unknown));
         columns.add("AccrueTime", "ACCRUE_TIME", 19, columns.get("Eligible").value());
         columns.add(
-                "Deadline",
-                "DEADLINE",
-                19,
-                row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, "N/A"));
+                "Deadline", "DEADLINE", 19, row -> times.at(row.job().getSpec().getDeadlineMillis(), "N/A"));
         columns.add("TimelimitRaw", "", row -> limit(row) == 0 ? "UNLIMITED" : Values.divideUp(limit(row), 60_000));
         columns.add("PendingTime", "PENDING_TIME", row -> waited(row, row.run().submitMillis()) / 1_000);
         columns.add("Planned Reserved", "", row -> duration.apply(waited(row, row.eligibleMillis())));
         columns.add("PlannedCPU ResvCPU", "", row -> duration.apply(1_000 * plannedCpuSeconds(row)));
         columns.add("PlannedCPURAW ResvCPURAW", "", this::plannedCpuSeconds);
         columns.add("Suspended", "", row -> duration.apply(0));
-        columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), zone, unknown));
+        columns.add("End", "", 19, row -> times.at(row.run().endMillis(), unknown));
         columns.add(
                 "e EndTime",
                 "END_TIME",
                 19,
-                row -> SlurmText.time(
+                row -> times.at(
                         row.state() == SlurmState.RUNNING && limit(row) > 0
                                 ? now.getAsLong() + limit(row) - row.elapsedMillis(now.getAsLong())
                                 : row.run().endMillis(),
-                        zone,
                         unknown));
     }
 

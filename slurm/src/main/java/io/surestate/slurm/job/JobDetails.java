@@ -7,19 +7,23 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.options.SlurmOptions;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the lines of {@code scontrol show job}. */
@@ -30,12 +34,12 @@ public final class JobDetails {
     private final SlurmMode mode;
     private final boolean perNode;
 
-    public JobDetails(SlurmOptions options, ZoneId zone, long nowMillis, SlurmMode mode) {
-        this.columns = JobColumns.ofAccounting(options, zone, nowMillis);
+    public JobDetails(SlurmOptions options, SlurmTimes times, long nowMillis, SlurmMode mode) {
+        this.columns = JobColumns.ofAccounting(options, times, nowMillis);
         this.mode = mode;
         this.perNode = options.has("details");
         addIdentity();
-        addTimes(zone);
+        addTimes(times);
         addRequests();
     }
 
@@ -128,12 +132,12 @@ public final class JobDetails {
         return set ? "1" : "0";
     }
 
-    private void addTimes(ZoneId zone) {
+    private void addTimes(SlurmTimes times) {
         columns.add("TimeMin", "", row -> {
             long millis = row.job().getSpec().getMinTimeLimitMillis();
             return millis == 0 ? NOT_SET : SlurmText.duration(millis);
         });
-        columns.add("Deadline", "", row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, NOT_SET));
+        columns.add("Deadline", "", row -> times.at(row.job().getSpec().getDeadlineMillis(), NOT_SET));
     }
 
     private void addRequests() {
@@ -199,7 +203,24 @@ public final class JobDetails {
                 .filter(held -> held.getState() != AllocationState.ALLOCATION_STATE_RELEASED)
                 .forEach(held -> claims.computeIfAbsent(held.getNode(), absent -> new ArrayList<>())
                         .add(held.getClaim()));
-        return claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue()));
+        return Stream.concat(
+                Stream.of("JOB_GRES="
+                        + SlurmText.orNull(devices(claims, row.cluster().hardware()))),
+                claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue())));
+    }
+
+    /** Counts the devices of all nodes by model, as in {@code gpu:h100:8}. */
+    private static String devices(Map<String, List<Claim>> claims, Map<String, NodeSpec> hardware) {
+        Map<String, Integer> counts = new TreeMap<>();
+        claims.forEach((node, held) ->
+                hardware.getOrDefault(node, NodeSpec.getDefaultInstance()).getDevicesList().stream()
+                        .filter(device -> held.stream()
+                                .flatMap(claim -> claim.getDevicesList().stream())
+                                .anyMatch(share -> share.getOrdinal() == device.getOrdinal()))
+                        .forEach(device -> counts.merge(DeviceNames.of(device), 1, Integer::sum)));
+        return counts.entrySet().stream()
+                .map(count -> count.getKey() + ":" + count.getValue())
+                .collect(Collectors.joining(","));
     }
 
     private static String nodeLine(String node, List<Claim> claims) {

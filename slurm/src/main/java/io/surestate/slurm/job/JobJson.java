@@ -29,9 +29,11 @@ public final class JobJson {
     }
 
     /** Prints the document of {@code squeue} or {@code scontrol}, with a record for each component. */
-    public static void printQueue(String command, List<JobRecord> rows, Columns<JobRecord> columns, PrintStream out) {
+    public static void printQueue(
+            String command, String cluster, List<JobRecord> rows, Columns<JobRecord> columns, PrintStream out) {
         SlurmJson.print(
                 command,
+                cluster,
                 "jobs",
                 rows.stream().flatMap(row -> row.components().stream()).map(row -> new JobJson(row, columns).queue()),
                 out);

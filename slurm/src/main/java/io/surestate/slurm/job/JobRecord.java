@@ -59,6 +59,10 @@ public final class JobRecord {
         return job;
     }
 
+    public ClusterQueries cluster() {
+        return cluster;
+    }
+
     public String user() {
         return cluster.userOf(job);
     }

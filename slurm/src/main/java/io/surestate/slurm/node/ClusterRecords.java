@@ -13,7 +13,7 @@ import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
-import java.time.ZoneId;
+import io.surestate.slurm.format.SlurmTimes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /** Builds the records of {@code scontrol show} for nodes, partitions, reservations and the topology, each as its lines. Pure. */
 public final class ClusterRecords {
     private static final List<String> NODE = List.of(
-            "NodeName CoresPerSocket",
+            "NodeName Arch CoresPerSocket",
             "CPUAlloc CPUEfctv CPUTot CPULoad",
             "AvailableFeatures",
             "ActiveFeatures",
@@ -47,12 +47,14 @@ public final class ClusterRecords {
 
     private ClusterRecords() {}
 
-    public static List<List<String>> nodes(Partitions partitions, List<NodeLists.Entry> nodes, ZoneId zone) {
-        Columns<NodeRow> columns = NodeColumns.create(zone);
+    public static List<List<String>> nodes(NodeFacts facts, List<NodeLists.Entry> nodes, SlurmTimes times) {
+        Columns<NodeRow> columns = NodeColumns.create(times);
         return nodes.stream()
-                .map(node -> new NodeRow(node, partitions))
+                .map(node -> new NodeRow(node, facts))
                 .map(row -> NODE.stream()
                         .map(keys -> Stream.of(keys.split(" ", -1))
+                                .filter(key ->
+                                        !key.equals("Arch") || row.reading().isPresent())
                                 .map(key -> key + "=" + columns.get(key).text(row))
                                 .collect(Collectors.joining(" ")))
                         .toList())
@@ -144,7 +146,7 @@ public final class ClusterRecords {
     }
 
     /** Returns the record of a reservation, with its present or next window. */
-    public static List<String> reservation(AdvanceReservation one, ZoneId zone, long nowMillis) {
+    public static List<String> reservation(AdvanceReservation one, SlurmTimes times, long nowMillis) {
         long start = startMillis(one);
         long end = start + one.getDurationMillis();
         List<String> flags = new ArrayList<>(one.getTenantsCount() == 0 ? List.of("MAINT") : List.of());
@@ -153,8 +155,8 @@ public final class ClusterRecords {
         }
         flags.add("SPEC_NODES");
         return List.of(
-                "ReservationName=" + one.getName() + " StartTime=" + SlurmText.time(start, zone, "Unknown")
-                        + " EndTime=" + SlurmText.time(end, zone, "Unknown") + " Duration="
+                "ReservationName=" + one.getName() + " StartTime=" + times.at(start, "Unknown")
+                        + " EndTime=" + times.at(end, "Unknown") + " Duration="
                         + SlurmText.duration(one.getDurationMillis()),
                 "Nodes=" + hosts(one.getNodesList().stream()) + " NodeCnt=" + one.getNodesCount()
                         + " PartitionName=(null) Flags=" + String.join(",", flags),
@@ -172,7 +174,7 @@ public final class ClusterRecords {
     }
 
     /** Returns the lines of {@code sinfo --reservation}, with their heading. */
-    public static List<String> reservationTable(List<AdvanceReservation> all, ZoneId zone, long nowMillis) {
+    public static List<String> reservationTable(List<AdvanceReservation> all, SlurmTimes times, long nowMillis) {
         int width = all.stream().mapToInt(one -> one.getName().length()).reduce("RESV_NAME".length(), Math::max);
         String format = "%-" + width + "s  %8s  %19s  %19s  %11s  %s";
         List<String> lines = new ArrayList<>(List.of(String.format(
@@ -182,8 +184,8 @@ public final class ClusterRecords {
                 format,
                 one.getName(),
                 state(one, nowMillis),
-                SlurmText.time(startMillis(one), zone, "Unknown"),
-                SlurmText.time(startMillis(one) + one.getDurationMillis(), zone, "Unknown"),
+                times.at(startMillis(one), "Unknown"),
+                times.at(startMillis(one) + one.getDurationMillis(), "Unknown"),
                 SlurmText.duration(one.getDurationMillis()),
                 hosts(one.getNodesList().stream()))));
         return lines;

@@ -4,6 +4,7 @@ import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.HostReading;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeCondition;
@@ -12,11 +13,11 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
-import io.surestate.manifest.dialect.EnumNames;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
-import java.time.ZoneId;
+import io.surestate.slurm.format.SlurmTimes;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +27,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Defines the fields of sinfo and scontrol. */
 public final class NodeColumns {
@@ -37,18 +37,18 @@ public final class NodeColumns {
 
     private final Columns<NodeRow> columns = new Columns<>();
 
-    private final ZoneId zone;
+    private final SlurmTimes times;
 
-    private NodeColumns(ZoneId zone) {
-        this.zone = zone;
+    private NodeColumns(SlurmTimes times) {
+        this.times = times;
         partition();
         hardware();
         status();
         totals();
     }
 
-    public static Columns<NodeRow> create(ZoneId zone) {
-        return new NodeColumns(zone).columns;
+    public static Columns<NodeRow> create(SlurmTimes times) {
+        return new NodeColumns(times).columns;
     }
 
     public static boolean isTotal(Columns.Column<?> column) {
@@ -173,7 +173,11 @@ public final class NodeColumns {
                 "v Version",
                 "VERSION",
                 entry -> SlurmText.orNull(entry.node().getStatus().getAgentVersion()));
-        add("V Cluster", "CLUSTER", entry -> SlurmConfig.CLUSTER_NAME);
+        columns.add("V Cluster", "CLUSTER", row -> row.facts().clusterName());
+        columns.add(
+                "Arch",
+                "ARCH",
+                row -> row.reading().map(HostReading::getArchitecture).orElse("N/A"));
         add("Comment", "COMMENT", entry -> "(null)");
         add("Extra", "EXTRA", entry -> "(null)");
         add(
@@ -236,18 +240,20 @@ public final class NodeColumns {
         add(
                 "SlurmdStartTime",
                 "START_TIME",
-                entry -> SlurmText.time(entry.node().getStatus().getRegisteredMillis(), zone, "None"));
-        add("O CPUsLoad CPULoad", "CPU_LOAD", entry -> "N/A");
-        add("e FreeMem", "FREE_MEM", entry -> entry.usage().getMemoryBytesFree() / Values.MEBIBYTE);
+                entry -> times.at(entry.node().getStatus().getRegisteredMillis(), "None"));
+        columns.add(
+                "O CPUsLoad CPULoad",
+                "CPU_LOAD",
+                row -> row.reading()
+                        .map(host ->
+                                BigDecimal.valueOf(host.getLoadHundredths(), 2).toString())
+                        .orElse("N/A"));
+        columns.add("e FreeMem", "FREE_MEM", NodeColumns::freeMemory);
         add(
                 "AllocMem",
                 "ALLOCMEM",
                 entry -> (entry.usage().getMemoryBytesTotal() - entry.usage().getMemoryBytesFree()) / Values.MEBIBYTE);
-        add(
-                "GresUsed",
-                "GRES_USED",
-                entry -> "gpu:"
-                        + (entry.usage().getDevicesTotal() - entry.usage().getDevicesFree()));
+        columns.add("GresUsed", "GRES_USED", NodeColumns::usedGres);
         add("E Reason", "REASON", entry -> reason(entry).orElse("none"));
         add(
                 "u U User UserLong",
@@ -256,7 +262,22 @@ public final class NodeColumns {
         add(
                 "H TimeStamp",
                 "TIMESTAMP",
-                entry -> SlurmText.time(entry.node().getStatus().getCordon().getSinceMillis(), zone, "Unknown"));
+                entry -> times.at(entry.node().getStatus().getCordon().getSinceMillis(), "Unknown"));
+    }
+
+    private static String freeMemory(NodeRow row) {
+        Optional<Long> bytes = row.facts().mode().measuresFreeMemory()
+                ? row.reading().map(HostReading::getMemoryFreeBytes)
+                : Optional.of(row.first().usage().getMemoryBytesFree());
+        return bytes.map(free -> Long.toString(free / Values.MEBIBYTE)).orElse("N/A");
+    }
+
+    /** A node's usage does not tell its models apart, so only a node with one has it named. */
+    private static String usedGres(NodeRow row) {
+        String all = gres(row.first().node());
+        boolean named = all.matches("[^,]+:[0-9]+") && row.facts().mode().printsGresAsSlurm();
+        NodeUsage usage = row.first().usage();
+        return (named ? all.replaceFirst("[0-9]+$", "") : "gpu:") + (usage.getDevicesTotal() - usage.getDevicesFree());
     }
 
     private void totals() {
@@ -330,21 +351,9 @@ public final class NodeColumns {
 
     private static String gres(Node node) {
         Map<String, Integer> counts = new TreeMap<>();
-        node.getSpec()
-                .getDevicesList()
-                .forEach(device -> counts.merge(
-                        EnumNames.shortName(device.getKind().getValueDescriptor()) + type(device), 1, Integer::sum));
+        node.getSpec().getDevicesList().forEach(device -> counts.merge(DeviceNames.of(device), 1, Integer::sum));
         return SlurmText.orNull(counts.entrySet().stream()
-                .map(count -> count.getKey().toLowerCase(Locale.ROOT) + ":" + count.getValue())
+                .map(count -> count.getKey() + ":" + count.getValue())
                 .collect(Collectors.joining(",")));
-    }
-
-    /** Returns a word that {@code --gres} accepts: the MIG profile, or the model's first word with a digit. */
-    private static String type(Device device) {
-        return Stream.of((device.getPartition() + " " + device.getModel()).split("[^\\w.]", -1))
-                .filter(word -> word.matches(".*[0-9].*"))
-                .findFirst()
-                .map(word -> ":" + word)
-                .orElse("");
     }
 }

@@ -1,10 +1,11 @@
 package io.surestate.slurm.node;
 
+import io.surestate.api.v1.HostReading;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmJson;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
@@ -57,11 +58,17 @@ public final class NodeJson {
                         "weight Weight")
                 .forEach(pair -> json.put(
                         pair.split(" ", 2)[0], amounts(pair.split(" ", 2)[1]).getSum()));
+        row.reading()
+                .ifPresent(host ->
+                        json.put("architecture", host.getArchitecture()).put("cpu_load", host.getLoadHundredths()));
         return json.put("state", NodeColumns.flags(entry))
                 .put(
                         "alloc_idle_cpus",
                         amounts("CPUs").getSum() - amounts("CPUAlloc").getSum())
-                .number("free_mem", amounts("FreeMem").getSum())
+                .number(
+                        "free_mem",
+                        amounts("FreeMem").getCount() > 0,
+                        amounts("FreeMem").getSum())
                 .put("gres_used", text("Gres").isEmpty() ? "" : text("GresUsed"))
                 .put("features", Values.list(text("Features")))
                 .put("active_features", Values.list(text("Features")))
@@ -78,18 +85,26 @@ public final class NodeJson {
         extremes("threads", "Threads");
         extremes("memory", "Memory");
         NodeLists.Entry first = row.first();
+        LongSummaryStatistics free = amounts("FreeMem");
+        IntSummaryStatistics load = row.nodes().stream()
+                .flatMap(entry -> row.facts().reading(entry.node()).stream())
+                .mapToInt(HostReading::getLoadHundredths)
+                .summaryStatistics();
+        if (load.getCount() > 0) {
+            json.put("cpus/load/minimum", load.getMin()).put("cpus/load/maximum", load.getMax());
+        }
         return json.put("node/state", NodeColumns.flags(first))
                 .put("nodes/nodes", each("NodeName"))
                 .put("nodes/hostnames", each("NodeHost"))
                 .put("nodes/addresses", each("NodeAddr"))
                 .put("memory/allocated", amounts("AllocMem").getSum())
-                .number("memory/free/minimum", amounts("FreeMem").getMin())
-                .number("memory/free/maximum", amounts("FreeMem").getMax())
+                .number("memory/free/minimum", free.getCount() > 0, free.getMin())
+                .number("memory/free/maximum", free.getCount() > 0, free.getMax())
                 .put("features/total", text("Features"))
                 .put("features/active", text("Features"))
                 .put("gres/total", text("Gres"))
                 .put("gres/used", text("Gres").isEmpty() ? "" : text("GresUsed"))
-                .put("cluster", SlurmConfig.CLUSTER_NAME)
+                .put("cluster", row.facts().clusterName())
                 .put("reason/description", NodeColumns.reason(first).orElse(""))
                 .put("reason/time", first.node().getStatus().getCordon().getSinceMillis() / 1_000)
                 .put("partition/name", text("PartitionName"))
@@ -111,12 +126,15 @@ public final class NodeJson {
     }
 
     private LongSummaryStatistics amounts(String column) {
-        return each(column).stream().mapToLong(Long::parseLong).summaryStatistics();
+        return each(column).stream()
+                .filter(text -> !text.equals("N/A"))
+                .mapToLong(Long::parseLong)
+                .summaryStatistics();
     }
 
     private List<String> each(String column) {
         return row.nodes().stream()
-                .map(node -> columns.get(column).raw(new NodeRow(node, row.partitions())))
+                .map(node -> columns.get(column).raw(new NodeRow(node, row.facts())))
                 .toList();
     }
 

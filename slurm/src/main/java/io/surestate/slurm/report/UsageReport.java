@@ -4,7 +4,6 @@ import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.format.AccountingTable;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.PrintStream;
 import java.util.List;
@@ -46,7 +45,8 @@ public final class UsageReport {
      *
      * @param parents has the parent of each tenant that has one
      */
-    public void print(Kind kind, ListUsageSumsResponse sums, Map<String, String> parents, PrintStream out) {
+    public void print(
+            Kind kind, String cluster, ListUsageSumsResponse sums, Map<String, String> parents, PrintStream out) {
         if (kind == Kind.UTILIZATION) {
             Stream.of("accounts", "users").filter(request::has).forEach(name -> {
                 throw Values.bad(
@@ -61,7 +61,7 @@ public final class UsageReport {
             case TOP_USERS ->
                 all.byUser(resources.get(0)).stream().limit(all.topCount()).toList();
         };
-        AccountingTable<Row> table = new AccountingTable<>(columns(sums), format(kind), options);
+        AccountingTable<Row> table = new AccountingTable<>(columns(cluster, sums), format(kind), options);
         if (!options.has("noheader")) {
             List.of(RULE, title(kind, all), time.heading(options.has("tres")), RULE)
                     .forEach(out::println);
@@ -111,7 +111,7 @@ public final class UsageReport {
                 .collect(Collectors.joining(","));
     }
 
-    private Columns<Row> columns(ListUsageSumsResponse sums) {
+    private Columns<Row> columns(String cluster, ListUsageSumsResponse sums) {
         long most = resources.stream()
                 .mapToLong(tres -> Math.max(
                         tres.millis(sums.getCapacity()),
@@ -122,7 +122,7 @@ public final class UsageReport {
                 .orElse(0);
         int width = Math.max(FIGURE_WIDTH_MIN, time.of(most, most).length());
         Columns<Row> columns = new Columns<>();
-        columns.addTitled("Cluster", "Cluster", 9, row -> SlurmConfig.CLUSTER_NAME);
+        columns.addTitled("Cluster", "Cluster", 9, row -> cluster);
         columns.addTitled(
                 "Accounts",
                 "Account",

@@ -24,6 +24,7 @@ class AbbreviationsTest {
             Map.entry("sacctmgr", Sacctmgr.SYNTAX),
             Map.entry("scancel", Scancel.SYNTAX),
             Map.entry("scontrol", Scontrol.SYNTAX),
+            Map.entry("sdiag", Sdiag.SYNTAX),
             Map.entry("seff", Seff.SYNTAX),
             Map.entry("sinfo", Sinfo.SYNTAX),
             Map.entry("squeue", Squeue.SYNTAX),

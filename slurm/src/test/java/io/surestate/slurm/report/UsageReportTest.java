@@ -53,7 +53,12 @@ class UsageReportTest {
         SlurmOptions options = SYNTAX.parse(List.of(line.split(" ", -1)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new UsageReport(options, ReportRequest.parse(options.operands(), NOW))
-                .print(kind, sums, Map.of("vision", "lab"), new PrintStream(out, true, StandardCharsets.UTF_8));
+                .print(
+                        kind,
+                        SlurmConfig.CLUSTER_NAME,
+                        sums,
+                        Map.of("vision", "lab"),
+                        new PrintStream(out, true, StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8)
                 .lines()
                 .map(row -> row.replace(SlurmConfig.CLUSTER_NAME + "|", ""))

@@ -52,7 +52,7 @@ class JobLaunchersTest extends TwoNodeSlurm {
         // The template names its nodes by their addresses, which are the same here.
         assertThat(run(IMAGE + python("with_nemo_ray.py", source) + """
                  | sed 's/^nodes=.*/nodes="n1 n2"/' >ray.sh
-                sbatch -QW -t 3 ray.sh || { tail job.out >&2; exit 1; }
+                sbatch -QW -t 3 --export=ALL,SSCTL_CA,SSCTL_CERT,SSCTL_KEY ray.sh || { tail job.out >&2; exit 1; }
                 cat ray-job.log
                 """)).containsExactly(project.toString());
     }

@@ -24,7 +24,7 @@ import java.util.List;
  */
 final class SlurmSite implements AutoCloseable {
     private static final String COMMANDS =
-            "sacct sacctmgr salloc sbatch scancel scontrol seff sinfo squeue sreport srun sshare sstat";
+            "sacct sacctmgr salloc sbatch scancel scontrol sdiag seff sinfo squeue sreport srun sshare sstat";
 
     private final ClusterLayout layout;
     private final UserShell shell;

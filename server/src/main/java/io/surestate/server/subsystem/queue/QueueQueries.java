@@ -211,6 +211,7 @@ public final class QueueQueries {
         GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
                 .setSettings(JobFacts.settings(snapshot.state().meta()))
                 .setPendingJobs(snapshot.selectedJobs())
+                .setStatistics(scheduling.statistics())
                 .setRevision(snapshot.state().revision());
         long bytes = 0;
         for (TenantStatus status : snapshot.tenants()) {

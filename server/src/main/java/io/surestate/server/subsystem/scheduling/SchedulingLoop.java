@@ -5,6 +5,7 @@ import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.SchedulerStatistics;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CommitPlan;
@@ -28,6 +29,7 @@ import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.JobState;
+import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,7 @@ public final class SchedulingLoop implements Controller {
 
     private final ControllerContext at;
     private final ChangedJobs changes;
+    private final SchedulerCounters counters;
     private final Executor reader;
     private final TelemetryCache telemetry;
     private volatile Optional<ClusterQueue> queue = Optional.empty();
@@ -82,9 +85,15 @@ public final class SchedulingLoop implements Controller {
      *
      * @param reader runs what may wait for the disk
      */
-    public SchedulingLoop(ControllerContext at, ChangedJobs changes, Executor reader, TelemetryCache telemetry) {
+    public SchedulingLoop(
+            ControllerContext at,
+            ChangedJobs changes,
+            SchedulerCounters counters,
+            Executor reader,
+            TelemetryCache telemetry) {
         this.at = at;
         this.changes = changes;
+        this.counters = counters;
         this.reader = reader;
         this.telemetry = telemetry;
     }
@@ -117,6 +126,13 @@ public final class SchedulingLoop implements Controller {
                 .map(NodeWait::code)
                 .filter(code -> code.getCode() != WaitCode.WAIT_CODE_UNSPECIFIED)
                 .orElseGet(() -> present.waits().waitReason(job)));
+    }
+
+    /** Returns what this leader has counted. Any thread may call this. */
+    public SchedulerStatistics statistics() {
+        return counters.read().toBuilder()
+                .setThreads(ManagementFactory.getThreadMXBean().getThreadCount())
+                .build();
     }
 
     /** Returns what a job waits for from node pools. Any thread may call this. */
@@ -171,6 +187,7 @@ public final class SchedulingLoop implements Controller {
     @Override
     public void begin(long term) {
         changes.enable(true);
+        counters.reset(at.clock().millis() + at.views().newest().state().meta().getWallOffsetMillis());
         queue = Optional.of(new ClusterQueue(new SplittableRandom(1)));
         loadedTo = Optional.of("");
         planInFlight = false;
@@ -236,6 +253,7 @@ public final class SchedulingLoop implements Controller {
         }
         Optional<Plan> plan = present.plan(telemetry);
         long ended = at.monotonicNanos().getAsLong();
+        counters.addPass(ended - began);
         long excess = Math.max(0, ended - began - SHORT_PASS_NANOS);
         restUntilNanos =
                 ended + (plan.isPresent() ? excess : Math.max(excess, Math.min(REST_NANOS_MAX, excess * REST_FACTOR)));

@@ -1,8 +1,8 @@
 package io.surestate.slurm.job.steps;
 
 import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.job.JobRecord;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,8 +38,8 @@ public final class StepAccounting {
 
     private StepAccounting() {}
 
-    public static Columns<Line> columns(Columns<JobRecord> ofJobs, ZoneId zone, long nowMillis) {
-        Columns<StepRow> ofSteps = StepRow.columns(zone, () -> nowMillis, true);
+    public static Columns<Line> columns(Columns<JobRecord> ofJobs, SlurmTimes times, long nowMillis) {
+        Columns<StepRow> ofSteps = StepRow.columns(times, () -> nowMillis, true);
         return ofJobs.derive((column, line) -> {
             String name = column.name().toLowerCase(Locale.ROOT);
             if (line.step().isEmpty()

@@ -7,9 +7,9 @@ import io.surestate.api.v1.StepState;
 import io.surestate.manifest.dialect.EnumNames;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobRecord;
-import java.time.ZoneId;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -56,7 +56,7 @@ public record StepRow(JobRecord job, JobStep step, boolean isBatch, String origi
     }
 
     /** Returns the fields in which a step differs from its job, under the names of squeue, sacct and scontrol. */
-    public static Columns<StepRow> columns(ZoneId zone, LongSupplier now, boolean accounting) {
+    public static Columns<StepRow> columns(SlurmTimes times, LongSupplier now, boolean accounting) {
         Columns<StepRow> columns = new Columns<>();
         LongFunction<String> duration = accounting ? SlurmText::duration : SlurmText::shortDuration;
         columns.add("i StepId JobID", "STEPID", StepRow::id);
@@ -75,8 +75,8 @@ public record StepRow(JobRecord job, JobStep step, boolean isBatch, String origi
         columns.add(
                 "S Start StartTime Submit Eligible",
                 "START_TIME",
-                row -> SlurmText.time(row.step().getStartedMillis(), zone, "Unknown"));
-        columns.add("End", "END_TIME", row -> SlurmText.time(row.endMillis(), zone, "Unknown"));
+                row -> times.at(row.step().getStartedMillis(), "Unknown"));
+        columns.add("End", "END_TIME", row -> times.at(row.endMillis(), "Unknown"));
         columns.add("M Elapsed TimeUsed", "TIME", row -> duration.apply(row.elapsedMillis(now.getAsLong())));
         columns.add("ElapsedRaw", "TIME", row -> row.elapsedMillis(now.getAsLong()) / 1_000);
         columns.add(
