@@ -37,7 +37,7 @@ CONF
 # Starts a job that fills its volume with a mark, and stays until the file "proceed" exists. $volume is then its path.
 hold_volume() {
   rm -f proceed held
-  client ssctl job run --name "$1" --attempts 1 --memory 128Mi --pooled-storage 64Mi -- sh -ec 'cd $SURESTATE_POOLED_STORAGE_PATH; yes confidential | head -c 48M >data
+  client ssctl job run --name "$1" --memory 128Mi --pooled-storage 64Mi -- sh -ec 'cd $SURESTATE_POOLED_STORAGE_PATH; yes confidential | head -c 48M >data
     sync data; echo $PWD >$1/held; until [ -e "$1/proceed" ]; do sleep 1; done' - "$PWD"
   await 300 has_started "$1"
   volume=$(<held)
@@ -137,12 +137,15 @@ check_nvme_dead_node() {
   has_volume
   restart_agent
   await 300 expect_no_volume
+  client ssctl job cancel "$job-returns" || true
 
   hold_volume "$job-stays-away"
   kill_node
   collect
   has_volume
   await 300 client ssctl node fence lab --powered-off --confirm lab
+  # A further attempt would take the room that the last job needs.
+  client ssctl job cancel "$job-stays-away" || true
   collect
   on_node rmdir "$volume"
   expect_no_volume
