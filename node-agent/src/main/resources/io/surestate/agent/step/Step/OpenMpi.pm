@@ -171,7 +171,9 @@ sub await_slots {
 
 sub variables_for {
     my ($self, $number) = @_;
-    return $self->{variables}{$number};
+    my $variables = $self->{variables}{$number};
+    # Without these copies, apptainer --cleanenv would silently make each rank a world of its own.
+    return $variables && { %$variables, map { ("APPTAINERENV_$_" => $variables->{$_}) } grep { /\APMIX_(?!MCA_)/ } keys %$variables };
 }
 
 # A rank that fails has ended the step already.
