@@ -28,6 +28,9 @@ public final class StepProtocol {
     public static final String SLOTS_FILE = "slots";
     public static final String PRINTED_FILE = "printed";
 
+    /** Before it stops a batch task, the agent makes a file in the task's own directory, named by this and an {@code EndCode}. */
+    public static final String STOP_CAUSE_PREFIX = ".surestate-stop-";
+
     /** In a task with a stall policy, this variable has a path, to which the name of a file adds the following. */
     public static final String WATCH_VARIABLE = "SURESTATE_STALL_WATCH";
 

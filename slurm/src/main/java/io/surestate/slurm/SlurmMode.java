@@ -48,6 +48,16 @@ public enum SlurmMode {
         return this == STRICT;
     }
 
+    /** {@code --tmp} reserves local storage, instead of being ignored. */
+    public boolean reservesTemporaryDisk() {
+        return this == STRICT;
+    }
+
+    /** {@code --test-only} does not add that the job is valid. */
+    public boolean printsOnlyExpectedStart() {
+        return this == STRICT;
+    }
+
     /** {@code srun -c} without a number of tasks starts as many as the cores allow. */
     public boolean fillsCpusWithTasks() {
         return this == STRICT;
@@ -100,6 +110,11 @@ public enum SlurmMode {
 
     /** {@code scontrol show job} has Slurm's {@code UserId}, memory and state of a job that is stopping. */
     public boolean showsJobAsSlurm() {
+        return this == STRICT;
+    }
+
+    /** {@code scontrol show job} does not know an element that was cancelled before it ran, while its array goes on. */
+    public boolean forgetsRemovedElements() {
         return this == STRICT;
     }
 

@@ -124,7 +124,10 @@ class SlurmCommandsTest {
         "sinfo -R,REASON",
         "sacct -al,AllocTRES",
         "squeue -l,UNLIMITED",
-        "sbatch --help,--parsable"
+        "sbatch --help,--parsable",
+        "squeue --help,-h|--noheader",
+        "sinfo --help,Usage: sinfo [OPTIONS]",
+        "sstat -e,MaxRSS"
     })
     void showsJobsAndNodes(String line, String part) {
         cluster.jobs.add(Samples.running());

@@ -1,9 +1,12 @@
 package io.surestate.agent.launch;
 
+import io.surestate.api.v1.EndCode;
+
 import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -109,6 +112,14 @@ public record TaskDirectory(Path path) {
     /** The path in {@link StepProtocol#WATCH_VARIABLE}, followed by a suffix. */
     public Path watchFile(String suffix) {
         return work().resolve(".surestate-watch" + suffix);
+    }
+
+    /** Tells the task why it is stopped. The file is empty, and a link that the task has put there is not followed. */
+    public void markStopCause(EndCode cause) throws IOException {
+        Path mark = work().resolve(StepProtocol.STOP_CAUSE_PREFIX + cause.name());
+        if (Files.isDirectory(work()) && !Files.exists(mark, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createFile(mark);
+        }
     }
 
     /** Touched when the tasks of an srun print, unless their output is copied to a {@link #watchFile}. */

@@ -85,6 +85,9 @@ public final class TaskRunner {
         }
         String id = task.getAllocation().getId();
         cancelUnlaunched(id);
+        if (task.getStopCauseValue() != 0) {
+            driver.update(task);
+        }
         if (task.getCheckpointFirst()) {
             driver.retire(id, driver.graceMillis(task));
         } else {

@@ -69,6 +69,7 @@ record StepModules(SortedMap<String, String> texts) {
             "RunningStep",
             "Slots",
             "SlurmMode",
+            "SlurmText",
             "SrunOptions",
             "Supervisor");
     private static final String PLACEHOLDER = "        # The agent replaces this line.\n";

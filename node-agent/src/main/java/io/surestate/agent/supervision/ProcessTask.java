@@ -1,5 +1,7 @@
 package io.surestate.agent.supervision;
 
+import io.surestate.api.BatchSupervisor;
+
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointSignal;
 import io.surestate.agent.checkpoint.CheckpointWatch;
@@ -159,9 +161,12 @@ final class ProcessTask {
         launchFailure = reason;
     }
 
-    void update(DesiredTask task) {
+    void update(DesiredTask task) throws IOException {
         warning.update(task);
         requested.update(task);
+        if (task.getStopCauseValue() != 0 && !killer.begun() && BatchSupervisor.runs(desired.getGroup())) {
+            directory.markStopCause(task.getStopCause());
+        }
     }
 
     void stop(long nowMillis, long graceMillis) throws IOException {

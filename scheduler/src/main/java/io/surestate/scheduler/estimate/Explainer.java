@@ -208,6 +208,7 @@ public final class Explainer {
                     .setReason("nothing: it can start now")
                     .setExpectedStartMillis(snapshot.now())
                     .setStartBasis(StartBasis.START_BASIS_NOW);
+            explanation.addAllExpectedNodes(simulate().nodesAt(job.getUid(), snapshot.now()));
             return;
         }
         explanation.setReason(trials.queue().waits().reason(job.getUid()).orElse("jobs ahead of it"));
@@ -272,14 +273,20 @@ public final class Explainer {
                 .orElse("count");
     }
 
-    private void estimateStart(List<Window> closed, ConstraintEffects effects) {
+    private StartEstimates simulate() {
         StartEstimates estimates = new StartEstimates(snapshot);
         estimates.run(Set.of(job.getUid()));
+        return estimates;
+    }
+
+    private void estimateStart(List<Window> closed, ConstraintEffects effects) {
+        StartEstimates estimates = simulate();
         StartEstimates.Start start = snapshot.selected().stream()
                 .findFirst()
                 .map(position -> estimates.startOf(job.getUid(), position))
                 .orElseGet(() -> estimates.simulated(job.getUid()));
         explanation.setExpectedStartMillis(start.time()).setStartBasis(start.basis());
+        explanation.addAllExpectedNodes(estimates.nodesAt(job.getUid(), start.time()));
         if (start.time() == snapshot.now() && start.after().stream().anyMatch(StartEstimates.End::preempted)) {
             explanation
                     .setReason("nothing: it can start now, by preemption")

@@ -64,6 +64,8 @@ public final class StartEstimates {
     private final PriorityQueue<End> ends = new PriorityQueue<>(
             Comparator.comparingLong(End::time).thenComparing(end -> end.job().getUid()));
     private final Map<String, Start> starts = new LinkedHashMap<>();
+    private final Map<String, GangPlacement> placements = new LinkedHashMap<>();
+
     /** Maps each node to the last jobs that left it. */
     private final Map<String, List<End>> endedOn = new LinkedHashMap<>();
 
@@ -232,10 +234,22 @@ public final class StartEstimates {
                         now(),
                         atOnce ? StartBasis.START_BASIS_NOW : StartBasis.START_BASIS_SIMULATED,
                         after.isEmpty() ? lastEnded.stream().limit(AWAITED_MAX).toList() : after));
+        placements.putIfAbsent(job.getUid(), gang);
         OptionalLong run = snapshot.predict(job);
         if (run.isPresent() || job.getSpec().getTimeLimitMillis() != 0) {
             ends.add(new End(now() + run.orElse(job.getSpec().getTimeLimitMillis()), job, false));
         }
+    }
+
+    /** Returns the nodes on which the simulation has started a job at this time, or none. */
+    List<String> nodesAt(String uid, long time) {
+        return simulated(uid).time() != time
+                ? List.of()
+                : placements.getOrDefault(uid, GangPlacement.getDefaultInstance()).getPlacementsList().stream()
+                        .map(placement -> placement.getNode())
+                        .distinct()
+                        .sorted()
+                        .toList();
     }
 
     /** Returns the simulated start of a job, if it had one. */

@@ -71,6 +71,7 @@ public final class Components {
             first.clearOperands();
             next.operands().forEach(first::addOperand);
             next.clearOperands();
+            next.get("wrap").ifPresent(command -> first.put("wrap", command));
             first.addComponent(next);
         }
         return first;

@@ -50,6 +50,7 @@ public final class SbatchJob {
     public static final String TASKS = "slurm/ntasks";
     public static final String COMMENT = SlurmAnnotations.COMMENT;
     public static final String COMMAND = "slurm/command";
+    public static final String OVERSUBSCRIBE = "slurm/oversubscribe";
     public static final String USER = JobClasses.USER_ANNOTATION;
     /** Only srun sets this option, when it sends the script's standard input. */
     public static final String STREAMED_INPUT = "streamed-input";
@@ -329,6 +330,9 @@ public final class SbatchJob {
         Stream.of("mem", "mem-per-cpu")
                 .forEach(name -> options.get(name, Values::bytes)
                         .ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
+        if (options.has("oversubscribe")) {
+            notes.put(OVERSUBSCRIBE, "1");
+        }
         MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
         notes.put(USER, submitter.caller().account().userName(submitter.environment()));
         return notes;
@@ -357,6 +361,7 @@ public final class SbatchJob {
         options.get("cpu-freq")
                 .flatMap(CpuFrequencies::ofSlurm)
                 .ifPresent(group.getResourcesBuilder()::setCpuFrequency);
+        TemporaryDisk.applyTo(group, options, cluster, submitter);
         share.gres().forEach(gres -> gres.addTo(group));
         options.get("licenses", (option, text) -> Gres.parse(option, text.replace('@', '.')))
                 .orElse(List.of())

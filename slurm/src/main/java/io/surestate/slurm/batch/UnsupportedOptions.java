@@ -68,7 +68,9 @@ final class UnsupportedOptions {
         OptionSyntax harmless = new OptionSyntax(ignored);
         List<String> names = options.names().stream()
                 // What these mean shows only with the cluster.
-                .filter(name -> !name.matches("partition|qos|account"))
+                .filter(name -> !name.matches("partition|qos|account|tmp"))
+                // Slurm too shares no CPUs unless the partition allows it.
+                .filter(name -> !name.equals("oversubscribe"))
                 .filter(name -> harmless.declares(name) || (nearest && name.equals("gpu-bind")))
                 .filter(name -> !name.equals("cpu-freq")
                         || options.get(name).flatMap(CpuFrequencies::ofSlurm).isEmpty())

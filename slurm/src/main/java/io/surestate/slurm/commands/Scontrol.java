@@ -34,6 +34,7 @@ import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRequests;
 import io.surestate.slurm.job.steps.StepRow;
+import io.surestate.slurm.node.ClusterJson;
 import io.surestate.slurm.node.ClusterRecords;
 import io.surestate.slurm.node.License;
 import io.surestate.slurm.node.NodeColumns;
@@ -58,7 +59,7 @@ import picocli.CommandLine.Command;
         description = {
             "Show and change jobs and nodes. Without a command, it reads commands from standard input.",
             "Commands: show, update, hold, release, requeue, requeuehold, top, write batch_script, pidinfo, listpids, ping, version, help.",
-            "Options: -o for one line per record, -d for a job's cores and devices, -v, and --json for jobs, nodes and licenses."
+            "Options: -o for one line per record, -d for a job's cores and devices, -v, and --json for ping and most of show."
         },
         footer = {
             "",
@@ -120,8 +121,8 @@ final class Scontrol extends SlurmCommand {
         String subject = operands.stream().skip(verbs).collect(Collectors.joining(","));
         List<String> arguments = words.stream().skip(verbs).toList();
         JobControl control = new JobControl(context, connection);
-        if (!command.matches("show (jobs?|jobid|nodes?|lic(enses?)?)")) {
-            options.refuse("json", "only with show job, show node or show licenses");
+        if (!command.matches("ping|show (jobs?|jobid|steps?|nodes?|part(itions?)?|res(ervations?)?|lic(enses?)?)")) {
+            options.refuse("json", "only with ping, or show job, step, node, partition, reservation or licenses");
         }
         switch (command) {
             case "show hostname", "show hostnames", "show host" ->
@@ -144,7 +145,7 @@ final class Scontrol extends SlurmCommand {
                         ClusterRecords.topology(NodeLists.all(session), subject).forEach(context.out()::println));
             case "show lic", "show license", "show licenses" ->
                 connected(session -> showLicenses(session, subject, options));
-            case "ping" -> connected(this::ping);
+            case "ping" -> connected(session -> ping(session, options));
             case "show config", "show conf" -> connected(this::showConfig);
             case "hold", "uhold", "release" -> control.hold(arguments, !command.equals("release"));
             case "requeue", "requeuehold" -> control.requeue(arguments, command.equals("requeuehold"));
@@ -189,6 +190,12 @@ final class Scontrol extends SlurmCommand {
         List<Job> jobs = ids.isEmpty()
                 ? selection.recent(context.time().millis())
                 : selection.require(JobSelection.ids(List.of(ids)), true);
+        if (!ids.isEmpty()
+                && jobs.size() == 1
+                && selection.wasRemovedFromArray(jobs.get(0))
+                && cluster.mode().forgetsRemovedElements()) {
+            throw JobSelection.invalidId(ids);
+        }
         if (options.has("json")) {
             JobJson.printQueue(
                     "scontrol",
@@ -221,6 +228,13 @@ final class Scontrol extends SlurmCommand {
                 throw cluster.jobs().find(list.replaceFirst("[.,].*", "")).isEmpty()
                         ? JobSelection.invalidId(list)
                         : CliException.refused("NOT_FOUND: Job step " + list + " not found");
+            }
+            if (options.has("json")) {
+                printJson(
+                        session,
+                        "steps",
+                        steps.stream().map(step -> step.json(context.time().millis())));
+                return;
             }
             if (steps.isEmpty()) {
                 context.out().println("No job steps in the system");
@@ -255,6 +269,11 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void showPartitions(Session session, String named, SlurmOptions options) {
+        if (options.has("json")) {
+            List<SlurmJson> found = ClusterJson.partitions(Partitions.of(session), NodeLists.all(session), named);
+            printJson(session, "partitions", found.stream());
+            return;
+        }
         List<List<String>> records = ClusterRecords.partitions(Partitions.of(session), NodeLists.all(session), named);
         printHeading(session, records.size(), options);
         records.forEach(lines -> print(lines.stream(), options));
@@ -267,6 +286,10 @@ final class Scontrol extends SlurmCommand {
                 .stream()
                 .filter(one -> named.isEmpty() || one.getName().equals(named))
                 .toList();
+        if (options.has("json")) {
+            printJson(session, "reservations", found.stream().map(ClusterJson::reservation));
+            return;
+        }
         if (found.isEmpty()) {
             if (!named.isEmpty()) {
                 throw CliException.refused("NOT_FOUND: Reservation " + Names.shown(named) + " not found");
@@ -299,8 +322,19 @@ final class Scontrol extends SlurmCommand {
         }
     }
 
-    private void ping(Session session) {
-        context.out().println("Slurmctld(primary) at " + session.status().getLeaderId() + " is UP");
+    private void ping(Session session, SlurmOptions options) {
+        String leader = session.status().getLeaderId();
+        if (options.has("json")) {
+            SlurmJson ping = new SlurmJson()
+                    .put("hostname", leader)
+                    .put("pinged", "UP")
+                    .put("responding", true)
+                    .put("mode", "primary")
+                    .put("primary", true);
+            printJson(session, "pings", Stream.of(ping));
+        } else {
+            context.out().println("Slurmctld(primary) at " + leader + " is UP");
+        }
     }
 
     private void showConfig(Session session) {
@@ -317,6 +351,10 @@ final class Scontrol extends SlurmCommand {
             Object time = times().at(meta.getTimeMillis() + meta.getWallOffsetMillis(), "Unknown");
             context.out().println("last_update_time=" + time + ", records=" + records);
         }
+    }
+
+    private void printJson(Session session, String key, Stream<SlurmJson> records) {
+        SlurmJson.print("scontrol", SlurmConfig.clusterName(session.status().getMeta()), key, records, context.out());
     }
 
     private void print(Stream<String> lines, SlurmOptions options) {

@@ -26,15 +26,6 @@ import picocli.CommandLine.Parameters;
 
 /** This is the base class of Slurm's commands, which parse their own arguments: to them {@code -h} means no header. */
 abstract class SlurmCommand implements Callable<Integer> {
-    private static final Map<String, String> OPERANDS = Map.of(
-            "srun", " executable [arguments...]",
-            "sbatch", " [script [arguments...]]",
-            "salloc", " [command [arguments...]]",
-            "scancel", " [job[.step]...]",
-            "scontrol", " [command]",
-            "sacctmgr", " show entity [conditions...]",
-            "sreport", " entity report [conditions...]",
-            "seff", " job");
 
     final CliContext context;
     final Connection connection;
@@ -80,13 +71,13 @@ abstract class SlurmCommand implements Callable<Integer> {
         arguments = words;
     }
 
-    /** Keeps everything but a leading {@code --help} from picocli. */
+    /** Keeps the arguments from picocli. */
     static final class RawArguments implements CommandLine.IParameterPreprocessor {
         @Override
         @SuppressWarnings("JdkObsolete") // picocli passes a Stack.
         public boolean preprocess(
                 Stack<String> words, CommandSpec command, CommandLine.Model.ArgSpec none, Map<String, Object> info) {
-            if (!words.isEmpty() && !words.peek().equals("--help")) {
+            if (!words.isEmpty()) {
                 words.push("--");
             }
             return false;
@@ -100,16 +91,18 @@ abstract class SlurmCommand implements Callable<Integer> {
         }
         try {
             return run(arguments);
-        } catch (UsageRequested options) {
+        } catch (UsageRequested request) {
             String name = getClass().getSimpleName().toLowerCase(Locale.ROOT);
             context.out()
-                    .println(folded("Usage: " + name + " " + options.getMessage() + OPERANDS.getOrDefault(name, "")));
+                    .println(
+                            request.asksForHelp()
+                                    ? SlurmHelp.help(
+                                            name,
+                                            getClass().getAnnotation(CommandLine.Command.class),
+                                            request.options())
+                                    : SlurmHelp.usage(name, request.options()));
             return ExitCode.DONE;
         }
-    }
-
-    private static String folded(String text) {
-        return text.replaceAll("(.{1,90})(?: |$)", "$1\n    ").stripTrailing();
     }
 
     abstract int run(List<String> words);

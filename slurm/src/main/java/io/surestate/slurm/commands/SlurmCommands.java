@@ -42,7 +42,7 @@ public final class SlurmCommands {
             return Optional.empty();
         }
         List<String> rest = words.subList(2, words.size());
-        if (rest.indexOf("--help") == 0 || rest.stream().anyMatch(word -> word.startsWith("@"))) {
+        if (rest.stream().anyMatch(word -> word.startsWith("@"))) {
             return Optional.empty();
         }
         return Optional.ofNullable(all(context, connection).get(words.get(1))).map(maker -> {

@@ -29,6 +29,7 @@ public record SlurmWording(String command, List<String> arguments) {
             Map.entry("^class: .* is not open to ", "Access/permission denied"),
             Map.entry("^timeLimit: ", "Requested time limit is invalid (missing or exceeds some limit)"),
             Map.entry("submittedJobs|maxPending(Jobs|Tasks) of tenant|the \\S+ of class ", POLICY),
+            Map.entry("^groups\\.\\S+\\.count: ", "More processors requested than permitted"),
             Map.entry("^dependenc", "Job dependency problem"));
 
     /** Returns how Slurm's command begins its other errors. */

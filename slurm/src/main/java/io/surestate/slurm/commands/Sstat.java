@@ -31,11 +31,11 @@ import picocli.CommandLine.Command;
 /** Shows what running jobs have used, and their running steps. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {"Show what running jobs have used so far.", "Options: -j, -a, -n, -p, -P, -o."},
+        description = {"Show what running jobs have used so far.", "Options: -j, -a, -n, -p, -P, -o, -e."},
         footer = {"", "Examples:", "  ssctl slurm sstat -j 17 -o JobID,MaxRSS,AveCPU"})
 final class Sstat extends SlurmCommand {
-    static final OptionSyntax SYNTAX =
-            new OptionSyntax("jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert");
+    static final OptionSyntax SYNTAX = new OptionSyntax(
+            "jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert helpformat|e");
     private static final String DEFAULT = "JobID,MaxRSS,MaxRSSNode,AveRSS,MinCPU,AveCPU,NTasks,ConsumedEnergy";
 
     /**
@@ -52,6 +52,10 @@ final class Sstat extends SlurmCommand {
     @Override
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
+        if (options.has("helpformat")) {
+            columns().names().forEach(context.out()::println);
+            return ExitCode.DONE;
+        }
         List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
         List<String> ids = steps.stream().map(StepId::job).distinct().toList();

@@ -81,6 +81,10 @@ public final class Columns<T> {
         return derived;
     }
 
+    public List<String> names() {
+        return byKey.values().stream().map(Column::name).toList();
+    }
+
     public boolean has(String key) {
         return byKey.containsKey(normalize(key));
     }

@@ -47,7 +47,7 @@ public final class JobDetails {
         boolean throttled = row.job().getSpec().getArray().getMaxRunning() > 0;
         String array = row.index().isEmpty() ? "" : "ArrayJobId ArrayTaskId " + (throttled ? "ArrayTaskThrottle " : "");
         Stream<String> before = Stream.of(
-                "JobId " + array + "JobName",
+                "JobId " + array + (RequestColumns.isHeterogeneous(row) ? "HetJobId HetJobOffset " : "") + "JobName",
                 "UserId GroupId SurestateName",
                 "Priority Nice Account QOS",
                 "JobState Reason Dependency",
@@ -90,6 +90,8 @@ public final class JobDetails {
 
     private void addIdentity() {
         columns.add("JobId", "", JobRecord::number);
+        columns.add("HetJobId", "", JobRecord::number);
+        columns.add("HetJobOffset", "", row -> row.component().orElse(0));
         columns.add(
                 "ArrayTaskThrottle", "", row -> row.job().getSpec().getArray().getMaxRunning());
         if (mode.showsJobAsSlurm()) {
@@ -155,7 +157,7 @@ public final class JobDetails {
                 row -> option(row, "mincpus")
                         .orElseGet(() -> columns.get("MinCPUs").text(row)));
         columns.add("MinMemoryCPU", "", row -> size(row, "mem-per-cpu").orElse("0"));
-        columns.add("MinTmpDiskNode", "", row -> size(row, "tmp").orElse("0"));
+        columns.add("MinTmpDiskNode", "", columns.get("MinTmpDisk").value());
         Function<JobRecord, Object> allocated = columns.get("MinMemoryNode").value();
         columns.add(
                 "MinMemoryNode",
@@ -164,8 +166,6 @@ public final class JobDetails {
                         .filter(asked -> mode.showsJobAsSlurm())
                         .map(Object.class::cast)
                         .orElseGet(() -> allocated.apply(row)));
-        Function<JobRecord, Object> sharing = columns.get("OverSubscribe").value();
-        columns.add("OverSubscribe", "", row -> option(row, "oversubscribe").isPresent() ? "YES" : sharing.apply(row));
         columns.add("Contiguous", "", row -> option(row, "contiguous").isPresent() ? 1 : 0);
     }
 

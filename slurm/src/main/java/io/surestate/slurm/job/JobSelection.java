@@ -118,6 +118,17 @@ public final class JobSelection {
                 : byId(ids, finishedElements);
     }
 
+    /** Returns whether it is an element that was cancelled before it ran, of an array that goes on. Slurm keeps no record of those. */
+    public boolean wasRemovedFromArray(Job job) {
+        return job.hasElement()
+                && SlurmState.of(job) == SlurmState.CANCELLED
+                && job.getStatus().getAllocatedMillis() == 0
+                && cluster.jobs()
+                        .find(job.getTenant(), job.getElement().getArrayUid())
+                        .filter(array -> !SlurmState.of(array.getJob()).isFinal())
+                        .isPresent();
+    }
+
     private List<Job> withElements(Stream<Job> found, boolean finishedElements) {
         Map<String, Job> jobs = new LinkedHashMap<>();
         found.forEach(job -> {

@@ -1,5 +1,7 @@
 package io.surestate.slurm.job;
 
+import io.surestate.slurm.batch.SbatchJob;
+
 import io.surestate.api.HostRanges;
 import io.surestate.api.SubmitterIds;
 import io.surestate.slurm.format.Columns;
@@ -15,7 +17,7 @@ final class PortalColumns {
         columns.add("U UID", "UID", 6, row -> id(row, SubmitterIds::uid));
         // Only the nodes can look up a group's name.
         columns.add("G GID GroupID g Group GroupName", "GROUP", 6, row -> id(row, SubmitterIds::gid));
-        columns.add("h OverSubscribe", "OVER_SUBSCRIBE", row -> row.group().getExclusive() ? "NO" : "OK");
+        columns.add("h OverSubscribe", "OVER_SUBSCRIBE", PortalColumns::sharing);
         columns.add("y Nice", "NICE", row -> -row.job().getSpec().getPriority());
         columns.add(
                 "x ExcNodes",
@@ -25,7 +27,7 @@ final class PortalColumns {
                         .map(condition -> condition.substring("name!=".length()))
                         .toList()));
         columns.add("W Licenses", "LICENSES", PortalColumns::licenses);
-        columns.add("d MinTmpDisk", "MIN_TMP_DISK", row -> 0);
+        columns.add("d MinTmpDisk", "MIN_TMP_DISK", PortalColumns::temporaryDisk);
         columns.add("O Contiguous", "CONTIGUOUS", row -> 0);
         columns.add("H Sockets", "SOCKETS_PER_NODE", row -> "*");
         columns.add("I Cores", "CORES_PER_SOCKET", row -> "*");
@@ -40,6 +42,18 @@ final class PortalColumns {
     /** Returns an id as the submitting client stated it, or -1 if it did not, or if the job's variables are private. */
     private static long id(JobRecord row, Function<SubmitterIds, Long> part) {
         return SubmitterIds.of(row.group()).map(part).orElse(-1L);
+    }
+
+    private static String sharing(JobRecord row) {
+        if (row.group().getExclusive()) {
+            return "NO";
+        }
+        return SbatchJob.annotation(row.job(), SbatchJob.OVERSUBSCRIBE).isPresent() ? "YES" : "OK";
+    }
+
+    private static String temporaryDisk(JobRecord row) {
+        long bytes = row.group().getResources().getStorageBytes();
+        return bytes == 0 ? "0" : SlurmText.size(bytes);
     }
 
     private static String licenses(JobRecord row) {

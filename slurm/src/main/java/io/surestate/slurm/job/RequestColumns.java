@@ -106,7 +106,7 @@ public final class RequestColumns {
                 .toList();
     }
 
-    private static boolean isHeterogeneous(JobRecord row) {
+    static boolean isHeterogeneous(JobRecord row) {
         return row.component().isPresent()
                 || Components.split(row.job().getSpec()).size() > 1;
     }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,6 +68,14 @@ public final class ClusterRecords {
      * @param named is empty for all partitions
      */
     public static List<List<String>> partitions(Partitions partitions, List<NodeLists.Entry> nodes, String named) {
+        return partitions(partitions, nodes, named, ClusterRecords::partition);
+    }
+
+    static <T> List<T> partitions(
+            Partitions partitions,
+            List<NodeLists.Entry> nodes,
+            String named,
+            BiFunction<JobClass, List<NodeLists.Entry>, T> describe) {
         Map<String, List<NodeLists.Entry>> members = new TreeMap<>();
         partitions.classes().values().stream()
                 .filter(one -> !one.getQos())
@@ -75,18 +84,18 @@ public final class ClusterRecords {
                 .namesOf(entry)
                 .forEach(name -> members.computeIfAbsent(name, absent -> new ArrayList<>())
                         .add(entry)));
-        List<List<String>> records = new ArrayList<>();
+        List<T> records = new ArrayList<>();
         if (!partitions.areClasses()) {
             members.remove(Partitions.ALL);
             if (!members.containsKey(named)) {
-                records.add(partition(partitions.rules(Partitions.ALL), nodes));
+                records.add(describe.apply(partitions.rules(Partitions.ALL), nodes));
             }
         } else if (!named.isEmpty() && !members.containsKey(named)) {
             throw CliException.refused("NOT_FOUND: Partition " + Names.shown(named) + " not found");
         }
         members.forEach((name, inside) -> {
             if (named.isEmpty() || named.equals(name)) {
-                records.add(partition(partitions.rules(name), inside));
+                records.add(describe.apply(partitions.rules(name), inside));
             }
         });
         return records;
@@ -132,7 +141,7 @@ public final class ClusterRecords {
                                 .collect(Collectors.joining(",")));
     }
 
-    private static long sum(List<NodeLists.Entry> nodes, ToLongFunction<NodeUsage> amount) {
+    static long sum(List<NodeLists.Entry> nodes, ToLongFunction<NodeUsage> amount) {
         return nodes.stream().map(NodeLists.Entry::usage).mapToLong(amount).sum();
     }
 
@@ -140,7 +149,7 @@ public final class ClusterRecords {
         return millis == 0 ? absent : SlurmText.duration(millis);
     }
 
-    private static String hosts(Stream<String> names) {
+    static String hosts(Stream<String> names) {
         return HostRanges.of(
                 names.distinct().sorted(Comparator.comparing(Columns::sortable)).toList());
     }
@@ -164,7 +173,7 @@ public final class ClusterRecords {
                         + state(one, nowMillis));
     }
 
-    private static long startMillis(AdvanceReservation one) {
+    static long startMillis(AdvanceReservation one) {
         return one.getNextStartMillis() == 0 ? one.getStartMillis() : one.getNextStartMillis();
     }
 

@@ -13,6 +13,7 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.batch.TemporaryDisk;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
@@ -162,7 +163,10 @@ public final class NodeColumns {
         add("Y Cores CoresPerSocket", "CORES", NodeColumns::coresPerSocket);
         add("Z Threads ThreadsPerCore", "THREADS", entry -> 1);
         add("z SocketCoreThread", "S:C:T", entry -> sockets(entry) + ":" + coresPerSocket(entry) + ":1");
-        add("d Disk TmpDisk", "TMP_DISK", entry -> 0);
+        add(
+                "d Disk TmpDisk",
+                "TMP_DISK",
+                entry -> TemporaryDisk.largestBytes(entry.node().getSpec()) / Values.MEBIBYTE);
         add("w Weight", "WEIGHT", entry -> 1);
         add(
                 "NodeHostName",

@@ -100,8 +100,8 @@ public final class OptionSyntax {
         return option != null && !option.takesValue() && !option.counts();
     }
 
-    /** Returns a synopsis such as {@code [-N|--nodes=VALUE] [--usage]}, without the options that are refused. */
-    private String synopsis() {
+    /** Returns forms such as {@code -N|--nodes=VALUE}, without the options that are refused. An optional value gives two. */
+    private List<String> forms() {
         Map<Declared, String> letters = new HashMap<>();
         byName.forEach((spelling, option) ->
                 letters.merge(option, spelling.length() == 2 ? spelling + "|" : "", String::concat));
@@ -109,9 +109,10 @@ public final class OptionSyntax {
                 .filter(option -> !refused.contains("--" + option.name())
                         && !option.name().startsWith("surestate-"))
                 .sorted(Comparator.comparing(Declared::name))
-                .map(option -> "[" + letters.get(option) + "--" + option.name()
-                        + (option.needsValue() ? "=VALUE" : option.takesValue() ? "[=VALUE]" : "") + "]")
-                .collect(Collectors.joining(" ", "", " [--help] [--usage] [-V|--version]"));
+                .flatMap(option -> Stream.of("", "=VALUE")
+                        .filter(value -> value.isEmpty() ? !option.needsValue() : option.takesValue())
+                        .map(value -> letters.get(option) + "--" + option.name() + value))
+                .toList();
     }
 
     /** Options end at the first operand, which is a program or script with its own. */
@@ -195,7 +196,7 @@ public final class OptionSyntax {
             return exact;
         }
         if (where.isEmpty() && typed.matches("--usage|--help")) {
-            throw new UsageRequested(synopsis());
+            throw new UsageRequested(forms(), typed.equals("--help"));
         }
         List<Declared> matches = byName.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(typed))

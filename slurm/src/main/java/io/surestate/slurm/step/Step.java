@@ -73,6 +73,7 @@ public final class Step {
                         "signal",
                         "constraint",
                         "cpu-freq",
+                        "tmp",
                         "ports")
                 .filter(options::has)
                 .toList();

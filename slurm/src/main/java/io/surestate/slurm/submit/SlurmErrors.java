@@ -1,5 +1,7 @@
 package io.surestate.slurm.submit;
 
+import io.surestate.slurm.batch.TemporaryDisk;
+
 import io.surestate.api.ErrorCodes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.NodeSpec;
@@ -64,6 +66,10 @@ public final class SlurmErrors {
                 .anyMatch(wanted ->
                         wanted.getName().startsWith("licenses/") && !cluster.hasConsumable(wanted.getName()))) {
             return "Invalid license specification";
+        }
+        if (nodes.values().stream().mapToLong(TemporaryDisk::largestBytes).max().orElse(0)
+                < group.getResources().getStorageBytes()) {
+            return "Temporary disk specification can not be satisfied";
         }
         return group.getCount() > nodes.size()
                 ? "Node count specification invalid"

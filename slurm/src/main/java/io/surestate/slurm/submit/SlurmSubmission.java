@@ -83,15 +83,15 @@ public final class SlurmSubmission {
     public Job send(Job.Builder job, Verbosity log) {
         log.describeRequest(job);
         try {
-            return submit(job, log.options());
+            return submit(job, log);
         } catch (SurestateException refused) {
             throw SlurmErrors.ofSubmission(
                     refused, log.command(), log.options(), job.getSpec().getGroups(0), cluster);
         }
     }
 
-    private Job submit(Job.Builder job, SlurmOptions options) {
-        boolean testOnly = options.has("test-only");
+    private Job submit(Job.Builder job, Verbosity log) {
+        boolean testOnly = log.options().has("test-only");
         SubmitJobResponse reply = session.call(
                 JobsGrpc.getSubmitJobMethod(),
                 SubmitJobRequest.newBuilder()
@@ -106,7 +106,11 @@ public final class SlurmSubmission {
                     .println("warning: the cluster sends no mail, or none to this recipient, ignored: --mail-type");
         }
         if (testOnly) {
-            context.err().println(ClusterQueries.nameOf(admitted) + " is valid; nothing was changed");
+            ExpectedStart.ask(session, job.build(), admitted, context.caller().zone())
+                    .forEach(line -> context.err().println(log.command() + ": " + line));
+            if (!cluster.mode().printsOnlyExpectedStart()) {
+                context.err().println(ClusterQueries.nameOf(admitted) + " is valid; nothing was changed");
+            }
         }
         return admitted;
     }

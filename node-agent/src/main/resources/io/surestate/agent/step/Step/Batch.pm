@@ -17,6 +17,7 @@ use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
 use Step::Protocol qw(ALLOCATION_FILE HOST_FILE INTERACTIVE_PROGRAM NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
     SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
 use Step::SlurmMode ();
+use Step::SlurmText ();
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
 my %option;
@@ -154,6 +155,13 @@ sub hold_node {
     return 0;
 }
 
+sub report_stop {
+    # The handler runs within waitpid, whose status it must keep.
+    local ($?, $!);
+    warn $_ for Step::SlurmText::take_stop_line();
+    return;
+}
+
 # Returns the script's wait status.
 sub run_script {
     my (@words) = @_;
@@ -173,7 +181,7 @@ sub run_script {
         exit NOT_FOUND;
     }
     # A stop signals every process of the task; the script decides when it ends.
-    $SIG{TERM} = 'IGNORE';
+    $SIG{TERM} = Step::SlurmMode::reports_stop() ? \&report_stop : 'IGNORE';
     forward_warning($script);
     waitpid $script, 0;
     return $?;

@@ -26,4 +26,10 @@ sub unbuffers_through_terminal { return $STRICT }
 # Only a second SIGINT within a second stops a step.
 sub needs_second_interrupt { return $STRICT }
 
+# The errors of a job that is stopped get a line with the cause.
+sub reports_stop { return $STRICT }
+
+# srun reports a killed task with the signal's name instead of its number.
+sub names_signals { return $STRICT }
+
 1;

@@ -8,6 +8,8 @@ use Step::Launcher;
 use Step::Output;
 use Step::Process qw(POLL_SECONDS TERMINATED WNOHANG exit_code_of pause reset_signals signal_of);
 use Step::Protocol qw(INPUT_FILE RUNNING_FILE);
+use Step::SlurmMode ();
+use Step::SlurmText ();
 
 # In a stop of the job, srun gets its signal up to so much earlier than this process.
 use constant JOB_STOP_LEAD_SECONDS => 3 * POLL_SECONDS;
@@ -259,10 +261,15 @@ sub reap {
     return;
 }
 
+sub describe_signal {
+    my ($number) = @_;
+    return Step::SlurmMode::names_signals() && Step::SlurmText::signal_name($number) || "Killed by signal $number";
+}
+
 sub rank_ended {
     my ($self, $number, $status) = @_;
     my ($code, $signal) = (exit_code_of($status), signal_of($status));
-    report(error => "task $number: " . ($signal ? "Killed by signal $signal" : "Exited with exit code $code")) if $status;
+    report(error => "task $number: " . ($signal ? describe_signal($signal) : "Exited with exit code $code")) if $status;
     # The code of a rank that this process terminated must not hide the failure that was the cause.
     my $keeps_cause = $self->{kill_at} && $self->{exit_code};
     $self->{exit_code} = $code if $code > $self->{exit_code} && !$keeps_cause;

@@ -133,6 +133,7 @@ public final class QueueQueries {
         if (isSooner(wait, explanation.getExpectedStartMillis())) {
             changed.setExpectedStartMillis(wait.dueMillis())
                     .setStartBasis(StartBasis.START_BASIS_SIMULATED)
+                    .clearExpectedNodes()
                     .clearWaitsFor()
                     .addWaitsFor(wait.reason());
         }

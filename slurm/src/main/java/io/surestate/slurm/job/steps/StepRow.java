@@ -6,6 +6,7 @@ import io.surestate.api.v1.JobStep;
 import io.surestate.api.v1.StepState;
 import io.surestate.manifest.dialect.EnumNames;
 import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.job.JobColumns;
@@ -53,6 +54,21 @@ public record StepRow(JobRecord job, JobStep step, boolean isBatch, String origi
         int code = step.getExitCode();
         boolean signalled = code > StepProtocol.SIGNAL_BASE && step.getState() != StepState.STEP_STATE_FAILED;
         return signalled ? "0:" + (code - StepProtocol.SIGNAL_BASE) : code + ":0";
+    }
+
+    /** Returns the record of {@code scontrol show step --json}. */
+    public SlurmJson json(long nowMillis) {
+        return new SlurmJson()
+                .put("id", JobNumbers.of(job.job().getUid()) + "." + number())
+                .put("name", step.getName())
+                .put("user", job.user())
+                .put("partition", JobColumns.partition(job))
+                .put("nodes", step.getNodes())
+                .put("number_cpus", step.getCpus())
+                .put("number_tasks", step.getTasks())
+                .number("time/start", step.getStartedMillis() / 1_000)
+                .number("time/running", elapsedMillis(nowMillis) / 1_000)
+                .limit("time/limit", step.getTimeLimitMillis());
     }
 
     /** Returns the fields in which a step differs from its job, under the names of squeue, sacct and scontrol. */

@@ -240,6 +240,9 @@ final class DesiredTasks {
             // A broken gang can commit no further checkpoint, and all its devices wait for the last task.
             desired.setGraceMillis(StallLimits.STOP_GRACE_MILLIS).setGraceExplicit(true);
         }
+        if (desired.getStop() && (isStopping(job) || job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING)) {
+            desired.setStopCause(job.getStatus().getTermination().getCode());
+        }
         desired.addAllSignals(task.getSignalsList());
         if (job.getSpec().hasTimeLimitSignal()) {
             desired.setCurrentTimeLimitMillis(job.getSpec().getTimeLimitMillis());

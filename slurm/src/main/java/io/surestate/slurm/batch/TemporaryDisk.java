@@ -1,0 +1,30 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.Storage;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.options.SlurmOptions;
+
+/** Translates {@code --tmp} to space on a local disk of each node. */
+public final class TemporaryDisk {
+    private TemporaryDisk() {}
+
+    static void applyTo(
+            TaskGroup.Builder group, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        if (options.has("tmp") && cluster.mode().reservesTemporaryDisk()) {
+            options.get("tmp", Values::bytes).ifPresent(group.getResourcesBuilder()::setStorageBytes);
+        } else if (options.has("tmp")) {
+            submitter.warn("only strict mode reserves disk space, ignored: --tmp");
+        }
+    }
+
+    /** Returns the most that a job can get on this node. */
+    public static long largestBytes(NodeSpec node) {
+        return node.getStorageList().stream()
+                .mapToLong(Storage::getCapacityBytes)
+                .max()
+                .orElse(0);
+    }
+}
