@@ -78,7 +78,6 @@ import io.surestate.cli.region.RegionList;
 import io.surestate.cli.request.RequestGet;
 import io.surestate.cli.resource.ResourceApply;
 import io.surestate.cli.resource.ResourceDelete;
-import io.surestate.cli.resource.ResourceDiffCommand;
 import io.surestate.cli.resource.ResourceGet;
 import io.surestate.cli.rules.RulesList;
 import io.surestate.cli.rules.RulesSet;
@@ -95,6 +94,7 @@ import io.surestate.cli.setup.ClusterEnrol;
 import io.surestate.cli.setup.ClusterInit;
 import io.surestate.cli.setup.ClusterRenew;
 import io.surestate.cli.setup.ClusterRotateCa;
+import io.surestate.cli.simulate.Diff;
 import io.surestate.cli.simulate.Simulate;
 import io.surestate.cli.units.UnitsList;
 import io.surestate.cli.units.UnitsRemove;
@@ -141,7 +141,7 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put("secret", () -> new CommandGroup("Set, list and delete secrets for jobs.", secretCommands()));
         commands.put("apply", () -> new ResourceApply(context, connection));
         commands.put("get", () -> new ResourceGet(context, connection));
-        commands.put("diff", () -> new ResourceDiffCommand(context, connection));
+        commands.put("diff", () -> new Diff(context, connection));
         commands.put("delete", () -> new ResourceDelete(context, connection));
         commands.put("tenant", () -> new CommandGroup("Manage tenants, their weights and quotas.", tenantCommands()));
         commands.put(

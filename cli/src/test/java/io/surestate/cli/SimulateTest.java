@@ -269,7 +269,7 @@ class SimulateTest {
                 "--workload philly:x --cluster openb:y | --cluster: \"openb:y\" (expected: nodes:FILE)",
                 "--workload swf:/nonexistent.swf | /nonexistent.swf: no such file",
                 "--workload openb:/nonexistent.csv | --cluster: missing (expected: openb:NODES.csv)",
-                "--workload openb:x --cluster openb:y --backfill easy | --backfill: not for workloads of form openb (expected: swf, philly, gavel)",
+                "--workload openb:x --cluster openb:y --backfill easy | --backfill: not for workloads of form openb (expected: swf, philly, gavel, sacct)",
             })
     void exitsWithTwoWhenUsedWronglyAndSaysWhatIsExpected(String args, String message) throws IOException {
         CommandRun run = run(("simulate " + args.replace("LOG", log())).split(" "));

@@ -352,11 +352,11 @@ class SlurmImportTest {
         Map<String, JsonNode> lines =
                 replay(job(1, "ann|other", "batch", "10:00 10:00 11:00", "cpu=1,gres/gpu=2,mem=1G,node=1")
                         + "1.batch||other|||x|x|x|x||\n"
-                        + job(2, "ann|other", "batch", "10:00 10:10 11:10", "cpu=1,gres/gpu=2,mem=1G,node=1")
+                        + job(2, "ann|other", "batch", "10:00 10:01 11:01", "cpu=1,gres/gpu=2,mem=1G,node=1")
                         + job(3, "ann|other", "gone", "12:00 12:00 12:10", "cpu=1,node=1"));
 
         JsonNode batch = lines.get("batch");
-        assertThat(batch.at("/slurm/meanWaitSeconds").asDouble()).isEqualTo(300);
+        assertThat(batch.at("/slurm/meanWaitSeconds").asDouble()).isEqualTo(30);
         assertThat(batch.at("/surestate/meanWaitSeconds").asDouble()).isEqualTo(1_800);
         assertThat(batch.at("/surestate/gpuUtilization").asDouble()).isEqualTo(0.5);
         assertThat(lines.get("other").get("notRun").asInt()).isEqualTo(1);

@@ -123,7 +123,7 @@ final class QueueOptions {
     /** Records the given options for validation. */
     void note(OptionValidator uses) {
         uses.note("--procs", !procs.isEmpty(), TraceFile.QUEUE_FORMATS)
-                .note("--backfill", !backfill.isEmpty(), TraceFile.QUEUE_FORMATS)
+                .note("--backfill", !backfill.isEmpty(), TraceFile.BACKFILL_FORMATS)
                 .note("--sequences", !sequences.isEmpty(), List.of(TraceFile.SWF))
                 .note("--oracle-runtimes", oracle, List.of(TraceFile.SWF))
                 .note("--jitter", !jitter.isEmpty(), TraceFile.QUEUE_FORMATS)

@@ -79,7 +79,7 @@ public final class Simulate implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "Queue or placement policies, comma-separated. Default: fcfs; for openb: surestate; for nextflow: all.")
+                    "Queue or placement policies, comma-separated. Default: fcfs; for sacct: area-learned; for openb: surestate; for nextflow: all.")
     private List<String> policies = List.of();
 
     @Option(
@@ -170,7 +170,10 @@ public final class Simulate implements Callable<Integer> {
         if (placing) {
             place(trace, page);
         } else if (trace.form().equals(TraceFile.SACCT)) {
-            SiteSimulation.run(context, new Printer(context.out(), output.format()), trace, cluster.slurmConf(), rules);
+            SiteSimulation.run(
+                    context,
+                    new Printer(context.out(), output.format()),
+                    new SiteSimulation.Request(trace, cluster.slurmConf(), rules, policies, queue.backfill()));
         } else if (trace.form().equals(TraceFile.NEXTFLOW)) {
             SizingSimulation.run(new Printer(context.out(), output.format()), trace, policies, placement.seeds());
         } else {

@@ -1,57 +1,81 @@
 package io.surestate.cli.simulate;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.surestate.api.Words;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.cli.resource.ResourceFiles;
 import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
 import io.surestate.command.input.HardwareFile;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import io.surestate.manifest.hardware.HardwareFormat;
 import io.surestate.manifest.hardware.HardwareSource;
+import io.surestate.manifest.hardware.ImportedNodes;
 import io.surestate.manifest.hardware.SlurmIncludes;
+import io.surestate.scheduler.queue.Backfill;
+import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.sim.site.Comparison;
+import io.surestate.sim.site.Recording;
 import io.surestate.sim.site.ReplayedJob;
 import io.surestate.sim.site.SacctTrace;
+import io.surestate.sim.site.Site;
 import io.surestate.sim.site.SiteReplay;
 import io.surestate.sim.trace.TraceBounds;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Replays the output of sacct under imported rules, and prints the result beside what Slurm recorded. */
 final class SiteSimulation {
-    private static final int PROBLEMS_SHOWN_MAX = 5;
 
     private SiteSimulation() {}
 
-    /** @param rules files and directories, as for ssctl apply */
-    static void run(CliContext context, Printer printer, TraceFile trace, TraceFile slurmConf, List<String> rules) {
-        HardwareSource conf =
-                new HardwareFile(slurmConf.file().toString(), HardwareFormat.SLURM, "", "").source(context.in());
-        List<ConfigResource> objects = rules.isEmpty() ? List.of() : ResourceFiles.read(rules, context.in(), "");
-        SacctTrace recorded = TraceErrors.of(trace.file(), () -> SacctTrace.read(trace.file(), TraceBounds.ordinary()));
-        List<ReplayedJob> jobs;
-        List<Comparison> lines;
-        try (ProgressLine progress = ProgressLine.on(context, recorded.jobs().size(), "jobs")) {
-            SiteReplay replay = new SiteReplay(
-                    HardwareFormat.SLURM.read(conf).nodes(), objects, allocatesMemory(conf), progress::step);
-            jobs = replay.play(recorded.jobs());
-            lines = Comparison.of(jobs, replay.nodes());
+    /**
+     * Holds what the command line asks for.
+     *
+     * @param rules are files and directories, as for ssctl apply
+     * @param policies has at most one name, and so has {@code backfills}
+     */
+    record Request(
+            TraceFile trace, TraceFile slurmConf, List<String> rules, List<String> policies, List<String> backfills) {}
+
+    static void run(CliContext context, Printer printer, Request request) {
+        if (request.policies().size() > 1 || request.backfills().size() > 1) {
+            throw CliException.usage("--policy, --backfill: several (expected: one of each with sacct:)");
         }
+        QueueOrder order = EnumOption.of(
+                "--policy",
+                request.policies().stream().findFirst().orElse(QueueOrder.AREA_LEARNED.label()),
+                QueueOrder.values(),
+                QueueOrder::label);
+        Backfill backfill = EnumOption.of("--backfill", request.backfills().get(0), Backfill.values(), Backfill::label);
+        HardwareSource conf = new HardwareFile(request.slurmConf().file().toString(), HardwareFormat.SLURM, "", "")
+                .source(context.in());
+        List<ConfigResource> objects =
+                request.rules().isEmpty() ? List.of() : ResourceFiles.read(request.rules(), context.in(), "");
+        Path file = request.trace().file();
+        SacctTrace recorded = TraceErrors.of(file, () -> SacctTrace.read(file, TraceBounds.ordinary()));
+        Site site = new Site(ImportedNodes.of(conf), objects, List.of(), allocatesMemory(conf));
+        List<Comparison> lines;
+        SiteNotes notes;
+        try (ProgressLine progress = ProgressLine.on(context, recorded.jobs().size(), "jobs")) {
+            SiteReplay replay = new SiteReplay(site, order, backfill, progress::step);
+            Recording recording = recorded.recording(replay.nodes(), site.hasMemory());
+            double unexplained = recorded.unexplainedShare(recording, replay.nodes(), site.hasMemory());
+            List<ReplayedJob> jobs = replay.play(recording);
+            lines = Comparison.of(recording, jobs, replay.nodes());
+            notes = new SiteNotes(site, recorded, recording, jobs, lines.get(0), unexplained);
+        }
+        boolean comparable = notes.isComparable();
         printer.many(
                 "comparisons",
                 lines.stream()
-                        .map(line -> new Resource(title(line), (writer, json) -> fields(line, json)))
+                        .map(line -> new Resource(title(line), (writer, json) -> fields(line, comparable, json)))
                         .toList(),
-                () -> table(lines) + notes(recorded, jobs, rules.isEmpty()));
+                () -> table(lines, comparable) + ReplayText.notes(notes.all()));
     }
 
     private static boolean allocatesMemory(HardwareSource conf) {
@@ -65,70 +89,38 @@ final class SiteSimulation {
         return (line.kind() + " " + line.name()).strip();
     }
 
-    private static Table table(List<Comparison> lines) {
+    private static Table table(List<Comparison> lines, boolean comparable) {
         Table table = new Table("JOBS OF", "JOBS", "NOT RUN", "MEAN WAIT", "95% WAIT", "CPUS USED", "GPUS USED");
         for (Comparison line : lines) {
             table.row(
                     title(line),
                     line.jobs(),
                     line.notRun(),
-                    both(line, figures -> time(figures.meanWait())),
-                    both(line, figures -> time(figures.p95Wait())),
-                    both(line, figures -> percent(figures.cpuUtilization())),
-                    both(line, figures -> percent(figures.gpuUtilization())));
+                    both(line, comparable, figures -> ReplayText.time(figures.meanWait())),
+                    both(line, comparable, figures -> ReplayText.time(figures.p95Wait())),
+                    both(line, comparable, figures -> ReplayText.percent(figures.cpuUtilization())),
+                    both(line, comparable, figures -> ReplayText.percent(figures.gpuUtilization())));
         }
         return table;
     }
 
-    private static String both(Comparison line, Function<Comparison.Figures, String> text) {
-        return line.jobs() == line.notRun() ? "-" : text.apply(line.recorded()) + " / " + text.apply(line.replayed());
+    private static String both(Comparison line, boolean comparable, Function<Comparison.Figures, String> text) {
+        return line.jobs() == line.notRun()
+                ? "-"
+                : text.apply(line.recorded()) + " / " + (comparable ? text.apply(line.replayed()) : "?");
     }
 
-    private static String time(double seconds) {
-        if (seconds >= 3_600) {
-            return String.format(Locale.ROOT, "%.1fh", seconds / 3_600);
-        }
-        return seconds >= 60 ? Math.round(seconds / 60) + "m" : Math.round(seconds) + "s";
-    }
-
-    private static String percent(double share) {
-        return String.format(Locale.ROOT, "%.1f%%", 100 * share);
-    }
-
-    private static String notes(SacctTrace recorded, List<ReplayedJob> jobs, boolean withoutRules) {
-        List<String> notes = new ArrayList<>(List.of(
-                "each pair is Slurm / Surestate, over the jobs that ran in both",
-                "the replay has no failed nodes, reservations, features or GPU types, which favours it"));
-        if (withoutRules) {
-            notes.add("without --rules, every job may use every node, and nothing is limited");
-        }
-        if (recorded.neverStarted() > 0) {
-            notes.add("left out: " + Words.counted(recorded.neverStarted(), "job") + " that Slurm never started");
-        }
-        jobs.stream()
-                .filter(job -> !job.problem().isEmpty())
-                .collect(Collectors.groupingBy(ReplayedJob::problem, TreeMap::new, Collectors.counting()))
-                .entrySet()
-                .stream()
-                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                .limit(PROBLEMS_SHOWN_MAX)
-                .forEach(problem ->
-                        notes.add(Words.counted(problem.getValue(), "job") + " not run: " + problem.getKey()));
-        return notes.stream()
-                .map(note -> "  (" + note.replaceAll("\\p{Cc}", "?") + ")\n")
-                .collect(Collectors.joining());
-    }
-
-    private static void fields(Comparison line, JsonGenerator json) throws IOException {
+    private static void fields(Comparison line, boolean comparable, JsonGenerator json) throws IOException {
         json.writeStringField("kind", line.kind());
         json.writeStringField("name", line.name());
         json.writeNumberField("jobs", line.jobs());
         json.writeNumberField("notRun", line.notRun());
+        json.writeBooleanField("comparable", comparable);
         figures("slurm", line.recorded(), json);
         figures("surestate", line.replayed(), json);
     }
 
-    private static void figures(String key, Comparison.Figures figures, JsonGenerator json) throws IOException {
+    static void figures(String key, Comparison.Figures figures, JsonGenerator json) throws IOException {
         json.writeObjectFieldStart(key);
         json.writeNumberField("meanWaitSeconds", figures.meanWait());
         json.writeNumberField("p95WaitSeconds", figures.p95Wait());

@@ -20,7 +20,7 @@ record TraceFile(String form, Path file) {
     static final String SACCT = "sacct";
     static final List<String> ALL_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW, SACCT);
     /** Formats that compare policies. */
-    static final List<String> POLICY_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW);
+    static final List<String> POLICY_FORMATS = ALL_FORMATS;
 
     /** Formats that a user's scheduler runs on. */
     static final List<String> SCHEDULER_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);
@@ -29,6 +29,9 @@ record TraceFile(String form, Path file) {
     static final List<String> PLOTTED_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);
     /** Formats of queued jobs. */
     static final List<String> QUEUE_FORMATS = List.of(SWF, PHILLY, GAVEL);
+
+    /** Formats whose queue backfills. */
+    static final List<String> BACKFILL_FORMATS = List.of(SWF, PHILLY, GAVEL, SACCT);
 
     /** Formats of GPU gang jobs. */
     static final List<String> GANG_FORMATS = List.of(PHILLY, GAVEL);

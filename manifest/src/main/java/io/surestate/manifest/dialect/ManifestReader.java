@@ -37,12 +37,29 @@ public final class ManifestReader {
             Map.of("memory", AutoSize.AUTO_SIZE_MEMORY, "cpu", AutoSize.AUTO_SIZE_CPU);
 
     private final Map<Descriptor, MessageSchema> shapes = new HashMap<>();
+    private boolean readsOutput;
 
     /** Reads one job in the full or the short form; output-only keys and what {@code job get} adds are skipped. */
     public Job readJob(String source, String text) {
         JobManifest.Builder manifest = JobManifest.newBuilder();
         read(source, text, manifest, JOB_ADDITIONS);
         return ShortForm.expand(source + ": ", manifest.build());
+    }
+
+    /** Reads a job as {@code ssctl export} prints it, with its status and without its tasks, events and allocations. */
+    public Job readExportedJob(String source, String text) {
+        Job.Builder job = Job.newBuilder();
+        readsOutput = true;
+        try (Tokens tokens = opened(source, text, text.length())) {
+            readMessage(
+                    tokens,
+                    "",
+                    job,
+                    Set.of("tasks", "pendingReason", "waitReason", "events", "allocations", "allocation"));
+        } finally {
+            readsOutput = false;
+        }
+        return job.build();
     }
 
     /** Reads one message of any kind into {@code into}. */
@@ -147,7 +164,8 @@ public final class ManifestReader {
                 throw tokens.at(here + ": set (expected: none in a template; replicas take it from their service)");
             }
             Optional<MessageSchema.Entry> entry = shape.find(key);
-            if ((entry.isPresent() && entry.get().options().getOutputOnly()) || passedOver.contains(key)) {
+            if ((entry.isPresent() && !readsOutput && entry.get().options().getOutputOnly())
+                    || passedOver.contains(key)) {
                 tokens.advance();
                 tokens.skipValue();
                 continue;

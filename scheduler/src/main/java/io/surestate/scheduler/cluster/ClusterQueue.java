@@ -14,6 +14,7 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -84,20 +85,39 @@ public final class ClusterQueue {
 
     /** Creates a queue that knows nothing of the past. The same random numbers give the same plans. */
     public ClusterQueue(RandomGenerator random) {
-        this(new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), true);
+        this(
+                new RunHistory(),
+                true,
+                new DecayedUsage(1),
+                DefaultScheduler.placing(random),
+                true,
+                QueueOrder.AREA_LEARNED,
+                Backfill.EASY);
     }
 
     /** Returns a queue that makes the same plans but does not explain why jobs wait, which replays do not need. */
     public static ClusterQueue withoutReasons(RandomGenerator random) {
-        return new ClusterQueue(new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), false);
+        return replaying(random, QueueOrder.AREA_LEARNED, Backfill.EASY);
+    }
+
+    /** Returns such a queue with another policy than that of the servers. */
+    public static ClusterQueue replaying(RandomGenerator random, QueueOrder order, Backfill backfill) {
+        return new ClusterQueue(
+                new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), false, order, backfill);
     }
 
     private ClusterQueue(
-            RunHistory history, boolean learns, DecayedUsage past, DefaultScheduler scheduler, boolean explains) {
+            RunHistory history,
+            boolean learns,
+            DecayedUsage past,
+            DefaultScheduler scheduler,
+            boolean explains,
+            QueueOrder order,
+            Backfill backfill) {
         this.history = history;
         this.learns = learns;
         this.tracker = new UsageTracker(past);
-        this.pending = new PendingJobs(history, tracker);
+        this.pending = new PendingJobs(new JobQueue(order, backfill, history), tracker);
         BackfillPlanner planner = new BackfillPlanner(tracker);
         this.parts = new PassParts(
                 tracker,
@@ -121,8 +141,14 @@ public final class ClusterQueue {
      * learn.
      */
     public static ClusterQueue continuing(QueueSnapshot snapshot) {
-        ClusterQueue queue =
-                new ClusterQueue(snapshot.history(), false, snapshot.past().copy(), DefaultScheduler.probing(), true);
+        ClusterQueue queue = new ClusterQueue(
+                snapshot.history(),
+                false,
+                snapshot.past().copy(),
+                DefaultScheduler.probing(),
+                true,
+                QueueOrder.AREA_LEARNED,
+                Backfill.EASY);
         queue.follow(snapshot.state(), snapshot.clusterMillis());
         snapshot.state().jobs().stream()
                 .map(JobEntry::job)
@@ -251,6 +277,11 @@ public final class ClusterQueue {
         return Math.min(
                 Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
                 preemptionDue ? nextPreemptionAt : Long.MAX_VALUE);
+    }
+
+    /** Returns the timestamp at which an advance reservation next begins or ends, or {@link Long#MAX_VALUE}. */
+    public long nextCalendarChangeMillis() {
+        return calendarChangeAt;
     }
 
     /** Computes the next plan, if there is one. Its result must reach {@link #planned} before the next call. */

@@ -5,11 +5,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.jobclass.ClassRules;
-import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
-import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
-import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.JobClassLookup;
 import java.util.Collection;
@@ -54,8 +51,8 @@ final class PendingJobs {
     private long nextId;
     private long classesCreated;
 
-    PendingJobs(RunHistory history, UsageTracker tracker) {
-        this.queue = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY, history);
+    PendingJobs(JobQueue queue, UsageTracker tracker) {
+        this.queue = queue;
         this.tracker = tracker;
     }
 

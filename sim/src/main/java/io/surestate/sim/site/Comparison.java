@@ -5,7 +5,6 @@ import io.surestate.api.v1.NumaNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -15,14 +14,14 @@ import java.util.stream.Collectors;
 /**
  * The recorded and the replayed figures of all jobs, or of one partition or account. Both cover only the jobs that ran in the replay.
  *
- * @param kind {@code all}, {@code partition} or {@code account}
+ * @param kind {@code all}, {@code partition}, {@code account} or {@code qos}
  * @param notRun jobs that the replay refused or could not place
  */
 public record Comparison(String kind, String name, int jobs, int notRun, Figures recorded, Figures replayed) {
     /**
      * Waits are in seconds.
      *
-     * @param cpuUtilization of the partition's nodes, or else of all, from the first arrival to the last
+     * @param cpuUtilization of the partition's nodes, or else of all, from the start of the window to the last arrival
      */
     public record Figures(double meanWait, double p95Wait, double cpuUtilization, double gpuUtilization) {}
 
@@ -33,45 +32,80 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
         }
     }
 
-    /** The line of all jobs, then those of the partitions, then those of the accounts. */
-    public static List<Comparison> of(List<ReplayedJob> jobs, List<NodeSpec> nodes) {
-        LongSummaryStatistics arrivals =
-                jobs.stream().mapToLong(job -> job.recorded().eligible()).summaryStatistics();
-        long lastEnd = jobs.stream()
-                .mapToLong(job -> job.recorded().start() + job.recorded().run())
-                .max()
-                .orElseThrow();
-        Window window = new Window(
-                arrivals.getMin(),
-                arrivals.getMax() > arrivals.getMin() ? arrivals.getMax() : Math.max(lastEnd, arrivals.getMin() + 1));
-        List<Comparison> lines = new ArrayList<>(List.of(line("all", "", jobs, nodes, window)));
-        by(jobs, RecordedJob::partition).forEach((name, own) -> {
-            List<NodeSpec> members = nodes.stream()
-                    .filter(node -> node.getJobClassesList().contains(name))
-                    .toList();
-            lines.add(line("partition", name, own, members.isEmpty() ? nodes : members, window));
-        });
-        by(jobs, RecordedJob::account).forEach((name, own) -> lines.add(line("account", name, own, nodes, window)));
+    /** Returns the line of all jobs, then those of the partitions, then those of the accounts. */
+    public static List<Comparison> of(Recording recording, List<ReplayedJob> jobs, List<NodeSpec> nodes) {
+        Window window = window(recording);
+        List<ReplayedJob> started = started(jobs);
+        List<Comparison> lines = new ArrayList<>(List.of(line("all", "", started, nodes, window)));
+        by(started, RecordedJob.Owner::partition)
+                .forEach((name, own) -> lines.add(line("partition", name, own, nodesOf(name, nodes), window)));
+        by(started, RecordedJob.Owner::account)
+                .forEach((name, own) -> lines.add(line("account", name, own, nodes, window)));
         return lines;
     }
 
-    private static Map<String, List<ReplayedJob>> by(List<ReplayedJob> jobs, Function<RecordedJob, String> key) {
+    /** Returns the same lines, and then those of the QOS. */
+    static List<Comparison> withQos(Recording recording, List<ReplayedJob> jobs, List<NodeSpec> nodes) {
+        List<Comparison> lines = new ArrayList<>(of(recording, jobs, nodes));
+        by(started(jobs), RecordedJob.Owner::qos)
+                .forEach((name, own) -> lines.add(line("qos", name, own, nodes, window(recording))));
+        return lines.stream()
+                .filter(line -> line.kind.equals("all") || !line.name.isEmpty())
+                .toList();
+    }
+
+    boolean covers(RecordedJob.Owner owner) {
+        return name.equals(
+                switch (kind) {
+                    case "partition" -> owner.partition();
+                    case "account" -> owner.account();
+                    case "qos" -> owner.qos();
+                    default -> "";
+                });
+    }
+
+    private static List<ReplayedJob> started(List<ReplayedJob> jobs) {
+        return jobs.stream().filter(job -> job.recorded().started()).toList();
+    }
+
+    private static Window window(Recording recording) {
+        long from = recording.fromMillis();
+        long lastArrival = recording.jobs().get(recording.jobs().size() - 1).eligible();
+        long lastEnd = recording.jobs().stream()
+                .mapToLong(job -> job.start() + job.run())
+                .max()
+                .orElseThrow();
+        return new Window(from, lastArrival > from ? lastArrival : Math.max(lastEnd, from + 1));
+    }
+
+    /** A partition that the rules do not have may use all nodes. */
+    static List<NodeSpec> nodesOf(String partition, List<NodeSpec> nodes) {
+        List<NodeSpec> members = nodes.stream()
+                .filter(node -> node.getJobClassesList().contains(partition))
+                .toList();
+        return members.isEmpty() ? nodes : members;
+    }
+
+    static Map<String, List<ReplayedJob>> by(List<ReplayedJob> jobs, Function<RecordedJob.Owner, String> key) {
         return jobs.stream()
-                .collect(Collectors.groupingBy(job -> key.apply(job.recorded()), TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        job -> key.apply(job.recorded().owner()), TreeMap::new, Collectors.toList()));
     }
 
     private static Comparison line(
             String kind, String name, List<ReplayedJob> all, List<NodeSpec> nodes, Window window) {
-        List<ReplayedJob> ran =
-                all.stream().filter(job -> job.firstStart().isPresent()).toList();
+        List<ReplayedJob> ran = all.stream().filter(ReplayedJob::ran).toList();
+        List<ReplayedJob> counted = all.stream()
+                .filter(job -> job.recorded().start() >= window.from())
+                .toList();
         ToLongFunction<ReplayedJob> recorded = job -> job.recorded().start();
         return new Comparison(
                 kind,
                 name,
-                all.size(),
-                all.size() - ran.size(),
+                counted.size(),
+                (int) counted.stream().filter(job -> !job.ran()).count(),
                 figures(ran, recorded, recorded, nodes, window),
-                figures(ran, job -> job.firstStart().orElseThrow(), ReplayedJob::lastStart, nodes, window));
+                figures(ran, ReplayedJob::firstStart, ReplayedJob::lastStart, nodes, window));
     }
 
     private static Figures figures(
@@ -81,6 +115,7 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
             List<NodeSpec> nodes,
             Window window) {
         double[] waits = jobs.stream()
+                .filter(job -> job.recorded().start() >= window.from())
                 .mapToDouble(
                         job -> (firstStart.applyAsLong(job) - job.recorded().eligible()) / 1e3)
                 .sorted()
@@ -90,8 +125,8 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
         for (ReplayedJob job : jobs) {
             double share =
                     window.share(lastStart.applyAsLong(job), job.recorded().run());
-            cpus += share * job.recorded().cpus();
-            gpus += share * job.recorded().gpus();
+            cpus += share * job.recorded().request().cpus();
+            gpus += share * job.recorded().request().gpus();
         }
         int cores = nodes.stream()
                 .flatMap(node -> node.getNumaList().stream())

@@ -1,26 +1,35 @@
 package io.surestate.sim.site;
 
+import io.surestate.api.v1.JobSpec;
+import java.util.Optional;
+
 /**
- * A job that Slurm has run. Times are in milliseconds, and amounts are those of the whole job.
+ * Describes a job that Slurm or Surestate has recorded. Times are in milliseconds.
  *
- * @param eligible when nothing but the scheduler kept it from starting any more
- * @param timeLimit 0 = none, or that of its partition
+ * @param eligible is when nothing but the scheduler kept it from starting any more
+ * @param start is 0 if it never started
+ * @param run is how long it ran, or would run if it started
+ * @param withdrawn is when it was cancelled while it waited, or else 0
  */
 public record RecordedJob(
-        String user,
-        String account,
-        String partition,
-        String qos,
-        long eligible,
-        long start,
-        long run,
-        long timeLimit,
-        int nodes,
-        long cpus,
-        long memoryBytes,
-        long gpus) {
-    RecordedJob runningUntil(long end) {
-        return new RecordedJob(
-                user, account, partition, qos, eligible, start, end - start, timeLimit, nodes, cpus, memoryBytes, gpus);
+        String id, Owner owner, long eligible, long start, long run, long withdrawn, Request request) {
+
+    /** Holds who submitted a job, and to which classes. Many jobs share one. */
+    public record Owner(String user, String account, String partition, String qos) {}
+
+    /**
+     * Holds what the whole job had or asked for. Many jobs share one.
+     *
+     * @param timeLimit is 0 for none, or for that of its partition
+     * @param spec is what Surestate's ledger knows beyond the amounts
+     */
+    public record Request(long timeLimit, int nodes, long cpus, long memoryBytes, long gpus, Optional<JobSpec> spec) {}
+
+    public boolean started() {
+        return start != 0;
+    }
+
+    RecordedJob running(long millis) {
+        return new RecordedJob(id, owner, eligible, start, millis, withdrawn, request);
     }
 }

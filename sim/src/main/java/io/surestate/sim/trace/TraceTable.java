@@ -11,9 +11,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** CSV rows, one a line, under a heading that decides the separator. A title and empty rows are skipped. Not thread-safe. */
 public final class TraceTable implements AutoCloseable {
+    /** This skips no line. */
+    public static final Consumer<TraceException> STRICT = fault -> {
+        throw fault;
+    };
+
     private static final ObjectReader CELLS =
             CsvMapper.builder().enable(CsvParser.Feature.WRAP_AS_ARRAY).build().readerFor(String[].class);
 
@@ -83,19 +89,36 @@ public final class TraceTable implements AutoCloseable {
      * @throws TraceException the line is no row of this table
      */
     public Optional<TraceRow> next() throws IOException {
-        Optional<String> line = lines.next();
-        while (line.isPresent() && line.get().replace(separator, ' ').isBlank()) {
-            line = lines.next();
-        }
-        return line.isEmpty() ? Optional.empty() : Optional.of(row(line.get()));
+        return next(STRICT);
     }
 
-    private TraceRow row(String line) {
+    /** Returns the next row, after it has passed on the fault of each line before that is no row of this table. */
+    public Optional<TraceRow> next(Consumer<TraceException> skipped) throws IOException {
+        for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
+            if (!line.get().replace(separator, ' ').isBlank()) {
+                String[] cells;
+                try {
+                    cells = allCells(line.get());
+                } catch (TraceException noRow) {
+                    skipped.accept(noRow);
+                    continue;
+                }
+                return Optional.of(lines.row(columns, cells));
+            }
+        }
+        return Optional.empty();
+    }
+
+    public boolean has(String column) {
+        return columns.contains(column);
+    }
+
+    private String[] allCells(String line) {
         String[] cells = cells(lines, line, separator);
         if (cells.length != columns.size()) {
             throw lines.wrong("line", line, columns.size() + " values, as the header has");
         }
-        return lines.row(columns, cells);
+        return cells;
     }
 
     private static String[] cells(TraceLines lines, String line, char separator) {

@@ -16,8 +16,8 @@ import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.command.CliContext;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.format.SlurmText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ public record Association(
         Map<String, String> parents = new HashMap<>();
         tenants.forEach(status ->
                 parents.put(status.getTenant().getName(), status.getTenant().getParent()));
-        String cluster = SlurmConfig.clusterName(session.status().getMeta());
+        String cluster = ClusterName.of(session.status().getMeta());
         List<Association> rows = new ArrayList<>();
         for (TenantStatus status : tenants) {
             String account = status.getTenant().getName();

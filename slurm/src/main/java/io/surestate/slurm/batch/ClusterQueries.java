@@ -30,8 +30,8 @@ import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobLookup;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -201,7 +201,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     @Override
     public String clusterName() {
-        return SlurmConfig.clusterName(meta());
+        return ClusterName.of(meta());
     }
 
     /** Returns whether the cluster or a node has this consumable resource. */

@@ -29,8 +29,8 @@ import io.surestate.command.script.CpuFrequencies;
 import io.surestate.command.script.DependencyList;
 import io.surestate.command.script.Gres;
 import io.surestate.command.script.Script;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class SbatchJob {
         }
 
         default String clusterName() {
-            return SlurmConfig.CLUSTER_NAME;
+            return ClusterName.DEFAULT;
         }
 
         /** Returns at least one node for each combination of totals, pool and classes, which costs less than all nodes. */

@@ -7,12 +7,12 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.account.Association;
 import io.surestate.slurm.account.QosColumns;
 import io.surestate.slurm.batch.JobClassList;
 import io.surestate.slurm.format.AccountingTable;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.format.SlurmConfig;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Collection;
@@ -121,7 +121,7 @@ final class Sacctmgr extends SlurmCommand {
     private List<Association> associations(Session session, Entity entity, SlurmOptions options, List<JobClass> qos) {
         List<String> clusters = options.list("cluster");
         if (options.has("cluster")
-                && !clusters.contains(SlurmConfig.CLUSTER_NAME)
+                && !clusters.contains(ClusterName.DEFAULT)
                 && !clusters.contains(session.status().getMeta().getClusterId())) {
             return List.of();
         }

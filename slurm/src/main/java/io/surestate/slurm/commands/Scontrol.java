@@ -15,6 +15,7 @@ import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.control.HostOrder;
 import io.surestate.slurm.control.JobControl;
@@ -308,7 +309,7 @@ final class Scontrol extends SlurmCommand {
         if (options.has("json")) {
             SlurmJson.print(
                     "scontrol",
-                    SlurmConfig.clusterName(status.getMeta()),
+                    ClusterName.of(status.getMeta()),
                     "licenses",
                     licenses.stream().map(License::json),
                     context.out());

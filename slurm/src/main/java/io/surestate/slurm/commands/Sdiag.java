@@ -9,7 +9,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.report.SchedulerReport;
@@ -48,7 +48,7 @@ final class Sdiag extends SlurmCommand {
                     status,
                     context.time().instant().atZone(context.caller().zone()));
             if (options.has("json")) {
-                report.json().print("sdiag", SlurmConfig.clusterName(status.getMeta()), context.out());
+                report.json().print("sdiag", ClusterName.of(status.getMeta()), context.out());
             } else {
                 context.out().print(report.text());
             }

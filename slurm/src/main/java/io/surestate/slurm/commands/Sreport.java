@@ -13,7 +13,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.UsageSums;
-import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.report.ReportRequest;
@@ -60,11 +60,11 @@ final class Sreport extends SlurmCommand {
                 context.time().instant().atZone(context.caller().zone()));
         UsageReport report = new UsageReport(options, request);
         try (Session session = connection.open()) {
-            String cluster = SlurmConfig.clusterName(session.status().getMeta());
+            String cluster = ClusterName.of(session.status().getMeta());
             options.get("cluster")
                     .or(() -> Optional.ofNullable(request.conditions().get("clusters")))
                     .filter(names ->
-                            Collections.disjoint(Values.list(names), List.of(cluster, SlurmConfig.CLUSTER_NAME, "all")))
+                            Collections.disjoint(Values.list(names), List.of(cluster, ClusterName.DEFAULT, "all")))
                     .ifPresent(names -> {
                         throw Values.bad("cluster", names, cluster + ", the only one that it reports on");
                     });

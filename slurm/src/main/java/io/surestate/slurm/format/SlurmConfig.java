@@ -4,6 +4,7 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -11,21 +12,16 @@ import java.util.TreeMap;
 
 /** Lists the keys of {@code scontrol show config} that scripts read, with the values that describe this cluster. */
 public final class SlurmConfig {
-    public static final String CLUSTER_NAME = "surestate";
 
     /** Finished jobs are shown so long on request. It is Slurm's default MinJobAge. */
     public static final Duration FINISHED_AGE_MAX = Duration.ofMinutes(5);
 
     private SlurmConfig() {}
 
-    public static String clusterName(ClusterMeta meta) {
-        return SlurmMode.of(meta).namesClusterById() ? meta.getClusterId() : CLUSTER_NAME;
-    }
-
     public static SortedMap<String, Object> of(ClusterMeta meta) {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
-        keys.put("ClusterName", clusterName(meta));
+        keys.put("ClusterName", ClusterName.of(meta));
         keys.put(
                 "DependencyParameters",
                 SlurmMode.of(meta).keepsUnsatisfiableJobPending() ? "(null)" : "kill_invalid_depend");

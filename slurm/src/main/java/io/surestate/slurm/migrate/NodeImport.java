@@ -7,6 +7,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.command.input.Values;
 import io.surestate.manifest.dialect.Documents;
 import io.surestate.manifest.hardware.HardwareSource;
+import io.surestate.manifest.hardware.ImportedNodes;
 import io.surestate.manifest.hardware.SlurmIncludes;
 import io.surestate.manifest.hardware.SlurmLine;
 import java.io.IOException;
@@ -182,7 +183,7 @@ final class NodeImport {
     }
 
     private void addTopology(HardwareSource source) {
-        for (Node node : SlurmConfFile.nodesIn(source)) {
+        for (Node node : ImportedNodes.of(source)) {
             agents(List.of(node.getName()))
                     .forEach(agent -> agent.domains = node.getSpec().getDomainsList());
         }

@@ -7,8 +7,8 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
 import io.surestate.manifest.hardware.HardwareException;
-import io.surestate.manifest.hardware.HardwareFormat;
 import io.surestate.manifest.hardware.HardwareSource;
+import io.surestate.manifest.hardware.ImportedNodes;
 import io.surestate.manifest.hardware.SlurmIncludes;
 import io.surestate.manifest.hardware.SlurmLine;
 import io.surestate.slurm.options.SlurmOptions;
@@ -25,14 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Holds the lines of {@code slurm.conf}, sorted into settings, nodes and partitions. Not thread-safe. */
 final class SlurmConfFile {
     private static final String PARTITION = "partitionname";
-    private static final Pattern NODE_LIST = Pattern.compile("(?i)\\bnode(s|name)\\s*[=:]\\s*\\S+");
 
     private final HardwareSource source;
     private final String file;
@@ -186,7 +183,7 @@ final class SlurmConfFile {
     /** Returns the hardware of these nodes, or nothing if their lines do not tell it. */
     List<NodeSpec> hardware(Set<String> nodes) {
         try {
-            List<NodeSpec> found = nodesIn(source).stream()
+            List<NodeSpec> found = ImportedNodes.of(source).stream()
                     .filter(node -> nodes.contains(node.getName()))
                     .map(Node::getSpec)
                     .toList();
@@ -194,16 +191,6 @@ final class SlurmConfFile {
         } catch (HardwareException unreadable) {
             return List.of();
         }
-    }
-
-    /** Reads the nodes of a file as {@code ssctl topology import} does, under the names that they get here. */
-    static List<Node> nodesIn(HardwareSource file) {
-        String text = NODE_LIST
-                .matcher(file.text())
-                .replaceAll(list -> Matcher.quoteReplacement(list.group().replace('_', '-')));
-        return HardwareFormat.SLURM
-                .read(new HardwareSource(file.name(), text, file.model(), file.includes()))
-                .nodes();
     }
 
     /** Passes on a file that lies beside this one, if there is one. A fault in it becomes a finding. */

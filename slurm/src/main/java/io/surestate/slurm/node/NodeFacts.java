@@ -9,8 +9,8 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.connect.Session;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
-import io.surestate.slurm.format.SlurmConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +47,7 @@ public final class NodeFacts {
     }
 
     public String clusterName() {
-        return SlurmConfig.clusterName(meta.get());
+        return ClusterName.of(meta.get());
     }
 
     SlurmMode mode() {

@@ -7,7 +7,7 @@ import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.UsageAmounts;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.api.v1.UsageSum;
-import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.ByteArrayOutputStream;
@@ -55,13 +55,13 @@ class UsageReportTest {
         new UsageReport(options, ReportRequest.parse(options.operands(), NOW))
                 .print(
                         kind,
-                        SlurmConfig.CLUSTER_NAME,
+                        ClusterName.DEFAULT,
                         sums,
                         Map.of("vision", "lab"),
                         new PrintStream(out, true, StandardCharsets.UTF_8));
         return out.toString(StandardCharsets.UTF_8)
                 .lines()
-                .map(row -> row.replace(SlurmConfig.CLUSTER_NAME + "|", ""))
+                .map(row -> row.replace(ClusterName.DEFAULT + "|", ""))
                 .toList();
     }
 

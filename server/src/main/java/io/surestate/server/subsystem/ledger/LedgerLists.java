@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.ledger;
 
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationFilter;
 import io.surestate.api.v1.DeviceShare;
@@ -108,6 +109,10 @@ final class LedgerLists {
             reply.setPage(start.last());
         }
         HistoryReader history = start.view().history();
+        if (request.hasCapacitySinceMillis()) {
+            addCapacityChanges(history, request.getCapacitySinceMillis(), reply);
+            return reply.build();
+        }
         PageFill fill = new PageFill(start);
         JobNames names = new JobNames(start.view());
         String last = start.afterKey();
@@ -134,6 +139,18 @@ final class LedgerLists {
         return reply.build();
     }
 
+    private static void addCapacityChanges(HistoryReader history, long sinceMillis, ListHistoryResponse.Builder reply) {
+        long[] bytes = {0};
+        history.visitCapacityChanges(change -> {
+            if (change.getTimeMillis() < sinceMillis) {
+                return false;
+            }
+            bytes[0] += change.getSerializedSize();
+            reply.addCapacityChanges(change).setCapacityChangesCut(bytes[0] > ApiLimits.PAGE_BYTES_MAX);
+            return !reply.getCapacityChangesCut();
+        });
+    }
+
     private static List<String> allocations(
             ListHistoryRequest request, HistoryReader history, String after, int limit) {
         return switch (request.getSubjectCase()) {
@@ -142,7 +159,7 @@ final class LedgerLists {
             case NODE -> history.allocationsOfNode(request.getNode(), after, limit);
             case JOB_UID -> history.allocationsOfJob(request.getJobUid(), after, limit);
             case WITHOUT_JOB -> history.allocations(after, limit);
-            case SUBJECT_NOT_SET -> List.of();
+            case CAPACITY_SINCE_MILLIS, SUBJECT_NOT_SET -> List.of();
         };
     }
 

@@ -222,6 +222,9 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                         throw Problems.invalid(
                                 "subject: empty (expected: allocation, device, node, jobUid or withoutJob)");
                     }
+                    if (request.hasCapacitySinceMillis()) {
+                        Authorizer.requireAllTenants("capacitySinceMillis");
+                    }
                     return pages.startOrContinue(request.getRead(), request.getPage());
                 },
                 start -> pool.submit(

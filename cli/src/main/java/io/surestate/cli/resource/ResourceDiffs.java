@@ -1,0 +1,48 @@
+package io.surestate.cli.resource;
+
+import io.surestate.api.ConfigResources;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.DiffResourcesRequest;
+import io.surestate.api.v1.ResourceDiff;
+import io.surestate.command.connect.Session;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Asks what {@code ssctl apply} would change, and words the answer. */
+public final class ResourceDiffs {
+
+    public static final String FILE_OPTION = ResourceFiles.OPTION;
+
+    private ResourceDiffs() {}
+
+    public static List<ResourceDiff> of(List<String> files, InputStream in, Session session) {
+        DiffResourcesRequest request = DiffResourcesRequest.newBuilder()
+                .addAllResources(ResourceFiles.read(files, in, session))
+                .build();
+        return session.call(ConfigurationGrpc.getDiffResourcesMethod(), request).getDiffsList();
+    }
+
+    public static String text(List<ResourceDiff> diffs) {
+        return diffs.stream().map(ResourceDiffs::text).collect(Collectors.joining());
+    }
+
+    private static String text(ResourceDiff diff) {
+        StringBuilder text =
+                new StringBuilder(ConfigResources.path(diff.getAfter())).append(diff.hasBefore() ? "\n" : " (new)\n");
+        Map<String, String> before = ResourceFields.of(diff.getBefore());
+        Map<String, String> after = ResourceFields.of(diff.getAfter());
+        Stream.concat(after.keySet().stream(), before.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(before.get(key), after.get(key)))
+                .forEach(key -> text.append(line("-", key, before)).append(line("+", key, after)));
+        return text.toString();
+    }
+
+    private static String line(String sign, String key, Map<String, String> fields) {
+        return fields.containsKey(key) ? sign + " " + key + ": " + fields.get(key) + "\n" : "";
+    }
+}

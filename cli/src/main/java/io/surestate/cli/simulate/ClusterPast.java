@@ -1,0 +1,130 @@
+package io.surestate.cli.simulate;
+
+import io.surestate.api.limits.FileLimits;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.GetStatusResponse;
+import io.surestate.api.v1.JobFilter;
+import io.surestate.api.v1.LedgerGrpc;
+import io.surestate.api.v1.ListHistoryRequest;
+import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListJobsRequest;
+import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.ListResourcesRequest;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.command.CliException;
+import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.connect.Session;
+import io.surestate.command.job.JobPages;
+import io.surestate.command.output.Ages;
+import io.surestate.manifest.dialect.ManifestReader;
+import io.surestate.sim.site.CapacityTrace;
+import io.surestate.sim.site.LedgerTrace;
+import io.surestate.sim.site.Recording;
+import io.surestate.sim.site.Site;
+import io.surestate.sim.trace.TraceBounds;
+import io.surestate.sim.trace.TraceLines;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads what a replay needs of a cluster's recent past. The long reads are stale, so they need no leader. Not thread-safe. */
+final class ClusterPast {
+
+    private static final ReadOptions STALE =
+            ReadOptions.newBuilder().setStale(true).build();
+
+    /** A line of an export has all tasks and allocations of a job. */
+    private static final int LINE_CHARS_MAX = 64 << 20;
+
+    private final Session session;
+    private final ClusterMeta meta;
+    private final long nowMillis;
+    private final long fromMillis;
+    private final List<String> caveats = new ArrayList<>();
+
+    ClusterPast(Session session, Duration period) {
+        GetStatusResponse status = session.status();
+        this.session = session;
+        this.meta = status.getMeta();
+        this.nowMillis = Ages.of(status).nowMillis();
+        this.fromMillis = Math.max(1, nowMillis - period.toMillis());
+    }
+
+    Site site() {
+        ListHistoryResponse changes = session.call(
+                LedgerGrpc.getListHistoryMethod(),
+                ListHistoryRequest.newBuilder()
+                        .setRead(STALE)
+                        .setCapacitySinceMillis(fromMillis)
+                        .build());
+        if (changes.getCapacityChangesCut()) {
+            caveats.add("the nodes changed too often, so the earliest outages are missing");
+        }
+        CapacityTrace capacity = new CapacityTrace(changes.getCapacityChangesList(), fromMillis);
+        List<Node> nodes = NodeLists.all(session).stream()
+                .map(NodeLists.Entry::node)
+                .filter(node -> node.getStatus().getState() != NodeState.NODE_STATE_PLANNED)
+                .toList();
+        List<ConfigResource> rules = session.call(
+                        ConfigurationGrpc.getListResourcesMethod(),
+                        ListResourcesRequest.newBuilder()
+                                .addAllKinds(Site.kinds())
+                                .build())
+                .getResourcesList();
+        return new Site(nodes, rules, capacity.outages(nodes), true).with(capacity.pastReservations());
+    }
+
+    Recording jobs() {
+        long purged = meta.getHistoryMarks().getPurgedMillis();
+        if (purged > fromMillis) {
+            caveats.add("the history is complete only from " + Instant.ofEpochMilli(purged)
+                    + ", so the replay starts there");
+        }
+        LedgerTrace trace = new LedgerTrace(Math.max(fromMillis, purged));
+        ListJobsRequest request = ListJobsRequest.newBuilder()
+                .setRead(STALE)
+                .setSummary(true)
+                .setIncludeFinished(true)
+                .setFilter(JobFilter.newBuilder().setStartMillis(fromMillis))
+                .build();
+        for (ListJobsResponse page : new JobPages(session, request)) {
+            page.getJobsList().forEach(trace::add);
+            session.forgetReplies();
+        }
+        return recording(trace);
+    }
+
+    Recording jobsIn(Path export) {
+        LedgerTrace trace = new LedgerTrace(fromMillis);
+        ManifestReader reader = new ManifestReader();
+        TraceBounds bounds = new TraceBounds(Long.MAX_VALUE, LINE_CHARS_MAX, FileLimits.TRACE_JOBS_MAX);
+        return TraceErrors.of(export, () -> {
+            try (TraceLines lines = TraceLines.open(export, bounds)) {
+                for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
+                    if (!line.get().isBlank()) {
+                        lines.countRow();
+                        trace.add(reader.readExportedJob(lines.place(), line.get()));
+                    }
+                }
+            }
+            return recording(trace);
+        });
+    }
+
+    private Recording recording(LedgerTrace trace) {
+        return trace.recording(nowMillis)
+                .orElseThrow(() -> CliException.refused("NOT_FOUND: no job has started since "
+                        + Instant.ofEpochMilli(fromMillis) + " (expected: a longer --replay)"));
+    }
+
+    List<String> caveats() {
+        return List.copyOf(caveats);
+    }
+}

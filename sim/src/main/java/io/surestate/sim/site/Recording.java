@@ -1,0 +1,46 @@
+package io.surestate.sim.site;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Holds the jobs to replay. Those that started before the window only make its first state, and those that never started only
+ * compete, so neither count in its waits.
+ *
+ * @param jobs are in the order in which they became eligible
+ * @param fromMillis is the start of the window
+ */
+public record Recording(List<RecordedJob> jobs, long fromMillis) {
+
+    /** Stands for the run time of a job that had not ended. */
+    static final long UNFINISHED = -1;
+
+    /** A job that still ran ends with the recording, and one that never started would run for the mean time, within its limit. */
+    static List<RecordedJob> completed(List<RecordedJob> jobs, long endMillis) {
+        long mean = (long) jobs.stream()
+                .filter(job -> job.started() && job.run() != UNFINISHED)
+                .mapToLong(RecordedJob::run)
+                .average()
+                .orElse(0);
+        return jobs.stream()
+                .map(job -> {
+                    if (!job.started()) {
+                        return job.running(
+                                job.request().timeLimit() > 0
+                                        ? Math.min(job.request().timeLimit(), mean)
+                                        : mean);
+                    }
+                    return job.run() == UNFINISHED ? job.running(Math.max(0, endMillis - job.start())) : job;
+                })
+                .sorted(Comparator.comparingLong(RecordedJob::eligible))
+                .toList();
+    }
+
+    public boolean counts(RecordedJob job) {
+        return job.started() && job.start() >= fromMillis;
+    }
+
+    public boolean ranBefore(RecordedJob job) {
+        return job.started() && job.start() < fromMillis;
+    }
+}

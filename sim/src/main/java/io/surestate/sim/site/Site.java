@@ -1,0 +1,182 @@
+package io.surestate.sim.site;
+
+import com.google.protobuf.Message;
+import io.surestate.api.ConfigResources;
+import io.surestate.api.Names;
+import io.surestate.api.v1.ClusterSettings;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NumaNode;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
+import io.surestate.scheduler.virtual.ClusterRefusal;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.resource.InvalidResourceException;
+import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Describes the cluster of a replay.
+ *
+ * @param rules may have objects of any kind, of which those that decide admission and placement count
+ * @param countsMemory is false if memory was not allocated, so that the recorded amounts mean nothing
+ */
+public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> outages, boolean countsMemory) {
+
+    private static final Set<ConfigResource.KindCase> REPLAYED = EnumSet.of(
+            ConfigResource.KindCase.TENANT,
+            ConfigResource.KindCase.JOBCLASS,
+            ConfigResource.KindCase.QUEUESETTINGS,
+            ConfigResource.KindCase.SETTINGS,
+            ConfigResource.KindCase.RESERVATION,
+            ConfigResource.KindCase.UNITS,
+            ConfigResource.KindCase.CONSUMABLE,
+            ConfigResource.KindCase.RULES);
+
+    /** Says that from this time on a node took no new jobs, or took them again. */
+    public record Outage(long timeMillis, String node, boolean begins) {}
+
+    /** Returns the names of the kinds of objects that a replay follows. */
+    public static List<String> kinds() {
+        return REPLAYED.stream()
+                .map(kind -> kind.name().toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    /** Returns whether the amounts of memory decide anything. */
+    public boolean hasMemory() {
+        return countsMemory && nodes.stream().allMatch(node -> node.getSpec().getMemoryBytes() > 0);
+    }
+
+    /** Returns this site with these objects, each in place of the one with its name. */
+    public Site with(List<ConfigResource> objects) {
+        Map<String, ConfigResource> byPath = new LinkedHashMap<>();
+        Stream.concat(rules.stream(), objects.stream()).forEach(one -> byPath.put(ConfigResources.path(one), one));
+        return new Site(nodes, List.copyOf(byPath.values()), outages, countsMemory);
+    }
+
+    /**
+     * Returns this site with more or fewer nodes that have the hardware and the classes of that one.
+     *
+     * @throws ClusterRefusal if there is no such node, or too few
+     */
+    public Site withNodesLike(String name, int more) {
+        Node model = nodes.stream()
+                .filter(node -> node.getName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> refusal(Names.message("node", name, "one that the cluster has")));
+        if (more < 0) {
+            List<Node> alike = nodes.stream()
+                    .filter(node -> kind(node).equals(kind(model)))
+                    .toList();
+            if (alike.size() < -more) {
+                throw refusal(Names.message("nodes like " + name, Integer.toString(more), "at least -" + alike.size()));
+            }
+            Set<Node> gone = new HashSet<>(alike.subList(alike.size() + more, alike.size()));
+            return new Site(nodes.stream().filter(node -> !gone.contains(node)).toList(), rules, outages, countsMemory);
+        }
+        List<Node> added = IntStream.range(nodes.size(), nodes.size() + more)
+                .mapToObj(number -> copy(model, "added-" + number))
+                .toList();
+        List<ConfigResource> widened =
+                rules.stream().map(rule -> withNodes(rule, model, added)).toList();
+        return new Site(Stream.concat(nodes.stream(), added.stream()).toList(), widened, outages, countsMemory);
+    }
+
+    private static List<Object> kind(Node node) {
+        NodeSpec spec = node.getSpec();
+        return List.of(
+                spec.getNumaList().stream().mapToInt(NumaNode::getCoreIdsCount).sum(),
+                spec.getDevicesList().stream().map(Device::getModel).toList(),
+                spec.getJobClassesList());
+    }
+
+    private static Node copy(Node model, String name) {
+        NodeSpec.Builder spec = model.getSpec().toBuilder().setHostname(name).setAddress(name);
+        spec.getDevicesBuilderList().forEach(device -> device.setHardwareId(name + "-" + device.getOrdinal()));
+        return Node.newBuilder().setName(name).setSpec(spec).build();
+    }
+
+    /** A partition that has the model by its name would not get the copies by itself. */
+    private static ConfigResource withNodes(ConfigResource rule, Node model, List<Node> added) {
+        if (rule.getJobclass().getNodesCount() == 0
+                || !model.getSpec()
+                        .getJobClassesList()
+                        .contains(rule.getJobclass().getName())) {
+            return rule;
+        }
+        ConfigResource.Builder widened = rule.toBuilder();
+        added.forEach(node -> widened.getJobclassBuilder().addNodes(node.getName()));
+        return widened.build();
+    }
+
+    /** Returns a cluster with these nodes and rules, and without jobs. */
+    VirtualCluster build() {
+        VirtualCluster cluster = VirtualCluster.empty();
+        for (Node node : nodes) {
+            cluster.register(
+                    node.getName(),
+                    node.getSpec().toBuilder()
+                            .clearJobClasses()
+                            .setMemoryBytes(Math.max(1 << 20, node.getSpec().getMemoryBytes()))
+                            .build());
+        }
+        List<ConfigResource> admitted = rules.stream()
+                .filter(rule -> REPLAYED.contains(rule.getKindCase()))
+                .map(this::replayed)
+                .filter(rule -> !rule.hasReservation() || rule.getReservation().getNodesCount() > 0)
+                .map(rule -> admit(ResourceKinds.of(rule).orElseThrow(), rule))
+                .toList();
+        if (!admitted.isEmpty()) {
+            cluster.apply(Envelope.newBuilder()
+                    .setPutResources(PutResources.newBuilder().addAllResources(admitted)));
+        }
+        return cluster;
+    }
+
+    /** Past usage was measured after the recorded jobs, and of the settings only the limits of tenants decide anything. */
+    private ConfigResource replayed(ConfigResource rule) {
+        ConfigResource.Builder kept = rule.toBuilder().clearExpectedRevision();
+        if (rule.hasTenant()) {
+            kept.getTenantBuilder().clearPastUsage();
+        } else if (rule.hasSettings()) {
+            kept.setSettings(ClusterSettings.newBuilder()
+                    .setName(rule.getSettings().getName())
+                    .setTenantLimits(rule.getSettings().getTenantLimits()));
+        } else if (rule.hasReservation()) {
+            Set<String> reserved = new HashSet<>(rule.getReservation().getNodesList());
+            kept.getReservationBuilder()
+                    .clearNodes()
+                    .addAllNodes(nodes.stream()
+                            .map(Node::getName)
+                            .filter(reserved::contains)
+                            .toList());
+        }
+        return kept.build();
+    }
+
+    private static <T extends Message> ConfigResource admit(ResourceKind<T> kind, ConfigResource rule) {
+        try {
+            return kind.wrap(kind.admit(kind.cast(ConfigResources.object(rule))))
+                    .build();
+        } catch (InvalidResourceException invalid) {
+            throw refusal(ConfigResources.path(rule) + ": " + invalid.getMessage());
+        }
+    }
+
+    private static ClusterRefusal refusal(String message) {
+        return new ClusterRefusal(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, message);
+    }
+}

@@ -1,0 +1,70 @@
+package io.surestate.sim.site;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Collection;
+
+/** Turns recorded jobs into those that a replay submits. Pure. */
+final class Submissions {
+
+    /** Beyond this no node is large enough, and nothing overflows. */
+    private static final int AMOUNT_MAX = 1 << 30;
+
+    private final boolean hasPartitions;
+    private final boolean hasQos;
+    private final boolean countsMemory;
+
+    Submissions(ClusterState state, boolean countsMemory) {
+        Collection<JobClass> classes = ResourceKinds.JOB_CLASS.in(state).values();
+        this.hasPartitions = classes.stream().anyMatch(one -> !one.getQos());
+        this.hasQos = classes.stream().anyMatch(JobClass::getQos);
+        this.countsMemory = countsMemory;
+    }
+
+    /** Classes that the rules do not have at all are left out, as sbatch does. */
+    Job of(RecordedJob recorded, int index) {
+        RecordedJob.Owner owner = recorded.owner();
+        JobSpec.Builder spec =
+                recorded.request().spec().map(JobSpec::toBuilder).orElseGet(() -> ofAmounts(recorded.request()));
+        return Job.newBuilder()
+                .setName("j" + index)
+                .setTenant(owner.account().isEmpty() ? "default" : Names.ofAccount(owner.account()))
+                .setPrincipal(owner.user())
+                .setSpec(spec.setScheduler(Names.SCHEDULER_DEFAULT)
+                        .setJobClass(hasPartitions ? owner.partition() : "")
+                        .setQos(hasQos ? owner.qos() : "")
+                        .setTimeLimitMillis(recorded.request().timeLimit()))
+                .build();
+    }
+
+    /** Such a job takes equal shares of as many nodes as it had. */
+    private JobSpec.Builder ofAmounts(RecordedJob.Request request) {
+        JobSpec.Builder spec = JobSpec.newBuilder().setType(JobType.JOB_TYPE_BATCH);
+        TaskGroup.Builder group = spec.addGroupsBuilder().setName("main").setCount(request.nodes());
+        if (request.nodes() > 1) {
+            group.getTopologyBuilder().setSpread("node");
+        }
+        Resources.Builder share = group.getResourcesBuilder()
+                .setCpuMillicores(1_000 * each(request.cpus(), request))
+                .setMemoryBytes(countsMemory ? each(request.memoryBytes() >> 20, request) << 20 : 0);
+        if (request.gpus() > 0) {
+            share.addDevicesBuilder()
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setCount((int) each(request.gpus(), request))
+                    .setShareMilli(1_000);
+        }
+        return spec;
+    }
+
+    private static long each(long amount, RecordedJob.Request request) {
+        return Math.min(AMOUNT_MAX, (amount + request.nodes() - 1) / request.nodes());
+    }
+}
