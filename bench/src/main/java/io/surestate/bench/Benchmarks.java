@@ -12,6 +12,7 @@ import io.surestate.bench.job.JobListTime;
 import io.surestate.bench.job.JobLoad;
 import io.surestate.bench.job.ProcessLoad;
 import io.surestate.bench.job.QueueLoad;
+import io.surestate.bench.job.ReplayYear;
 import io.surestate.bench.job.UsageYear;
 import io.surestate.bench.placement.GangBench;
 import io.surestate.bench.placement.PlacementBench;
@@ -74,6 +75,7 @@ import picocli.CommandLine.Spec;
             ForecastCost.class,
             HistoryQueries.class,
             UsageYear.class,
+            ReplayYear.class,
             IdleCost.class,
             ImageStart.class,
             JobListTime.class,

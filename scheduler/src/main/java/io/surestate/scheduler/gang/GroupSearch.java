@@ -165,7 +165,10 @@ final class GroupSearch {
         List<ScoredPlacement> placements = new ArrayList<>();
         for (int round = 0; round < Math.max(1, topology.getMaxPerDomain()); round++) {
             for (FabricDomain domain : domains) {
-                placements.addAll(take(domain.nodes(), Math.min(1, group.places() - placements.size())));
+                if (placements.size() == group.places()) {
+                    return placements;
+                }
+                placements.addAll(take(domain.nodes(), 1));
             }
         }
         return placements;

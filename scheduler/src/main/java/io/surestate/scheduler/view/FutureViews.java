@@ -15,6 +15,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -72,25 +74,31 @@ public final class FutureViews {
 
     /**
      * Counts how many of these sets of allocations must end, in their order, before the free cores, memory and devices
-     * add up to one of the requests. With fewer, no search can succeed. It builds no row.
+     * could hold one of the requests. With fewer, no search can succeed. It builds no row.
      *
      * @return one more than there are sets, if all of them do not suffice
      */
     public int fewestEnds(List<JobSpec> requests, List<Supplier<List<Allocation>>> ends) {
-        List<Totals> wanted = requests.stream().map(Totals::of).toList();
-        Totals free = Totals.NOTHING;
-        for (NodeEntry entry : nodes) {
-            free = free.plus(Totals.of(freeAtFirst(entry)));
+        List<TaskRoom> rooms = requests.stream().map(TaskRoom::new).toList();
+        Totals[] free = new Totals[nodes.size()];
+        Arrays.fill(free, Totals.NOTHING);
+        ObjIntConsumer<Totals> add = (more, node) -> {
+            rooms.forEach(room -> room.add(free[node], more));
+            free[node] = free[node].plus(more);
+        };
+        for (int node = 0; node < free.length; node++) {
+            add.accept(Totals.of(freeAtFirst(nodes.get(node))), node);
         }
         for (int count = 0; count < ends.size(); count++) {
-            if (wanted.stream().anyMatch(free::covers)) {
+            if (rooms.stream().anyMatch(TaskRoom::suffices)) {
                 return count;
             }
             for (Allocation allocation : ends.get(count).get()) {
-                free = free.plus(Totals.of(allocation.getClaim()));
+                Optional.ofNullable(positions.get(allocation.getNode()))
+                        .ifPresent(node -> add.accept(Totals.of(allocation.getClaim()), node));
             }
         }
-        return wanted.stream().anyMatch(free::covers) ? ends.size() : ends.size() + 1;
+        return rooms.stream().anyMatch(TaskRoom::suffices) ? ends.size() : ends.size() + 1;
     }
 
     private Amounts freeAtFirst(NodeEntry entry) {

@@ -41,17 +41,29 @@ record Totals(long cpuMilli, double memoryBytes, long deviceMilli) {
     static Totals of(JobSpec spec) {
         Totals sum = NOTHING;
         for (TaskGroup group : spec.getGroupsList()) {
-            Resources task = group.getResources();
-            long tasks = GroupSize.min(group);
-            long devices = 0;
-            for (DeviceRequest request : task.getDevicesList()) {
-                devices += (long) request.getCount()
-                        * (request.getShareMilli() == 0 ? Amounts.WHOLE_MILLI : request.getShareMilli());
-            }
-            sum = sum.plus(new Totals(
-                    tasks * task.getCpuMillicores(), (double) tasks * task.getMemoryBytes(), tasks * devices));
+            sum = sum.plus(of(group, GroupSize.min(group)));
         }
         return sum;
+    }
+
+    static Totals of(TaskGroup group, long tasks) {
+        Resources task = group.getResources();
+        long devices = 0;
+        for (DeviceRequest request : task.getDevicesList()) {
+            devices += (long) request.getCount()
+                    * (request.getShareMilli() == 0 ? Amounts.WHOLE_MILLI : request.getShareMilli());
+        }
+        return new Totals(tasks * task.getCpuMillicores(), (double) tasks * task.getMemoryBytes(), tasks * devices);
+    }
+
+    /** Returns how often this covers the other, but no more often than any group has tasks. */
+    long times(Totals other) {
+        long times = Integer.MAX_VALUE;
+        times = other.cpuMilli == 0 ? times : Math.min(times, cpuMilli / other.cpuMilli);
+        times = other.deviceMilli == 0 ? times : Math.min(times, deviceMilli / other.deviceMilli);
+        return other.memoryBytes == 0
+                ? times
+                : Math.min(times, (long) (memoryBytes * (1 + ROUNDING) / other.memoryBytes));
     }
 
     Totals plus(Totals other) {

@@ -5,7 +5,6 @@ import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.sim.Progress;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -33,7 +32,7 @@ public record Rehearsal(
         SiteReplay second = new SiteReplay(proposed, QueueOrder.AREA_LEARNED, Backfill.EASY, progress);
         List<ReplayedJob> before = first.play(recording);
         List<ReplayedJob> after = second.play(recording);
-        Map<RecordedJob, ReplayedJob> today = new IdentityHashMap<>();
+        IdentityHashMap<RecordedJob, ReplayedJob> today = new IdentityHashMap<>();
         before.forEach(job -> today.put(job.recorded(), job));
         Function<ReplayedJob, ReplayedJob> earlier = job -> today.getOrDefault(job.recorded(), job);
         List<ReplayedJob> refused = after.stream()
