@@ -355,7 +355,7 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void printJson(Session session, String key, Stream<SlurmJson> records) {
-        SlurmJson.print("scontrol", SlurmConfig.clusterName(session.status().getMeta()), key, records, context.out());
+        SlurmJson.print("scontrol", ClusterName.of(session.status().getMeta()), key, records, context.out());
     }
 
     private void print(Stream<String> lines, SlurmOptions options) {
