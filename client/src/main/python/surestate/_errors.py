@@ -1,5 +1,7 @@
 """Exceptions."""
 
+import os
+
 from ._types import Job, Json
 
 
@@ -29,3 +31,9 @@ class JobFailed(Exception):
     def __str__(self) -> str:
         status = self.job["status"]
         return f"job {self.job['name']} {status['phase']}: {status.get('reason', 'no reason given')}"
+
+
+def refuse_in_simulation() -> None:
+    """A program that ssctl simulate has started must not take the jobs of a trace for those of a cluster."""
+    if os.environ.get("SURESTATE_SIMULATOR"):
+        raise RuntimeError("a cluster cannot be called under ssctl simulate (expected: only the methods of the round)")

@@ -12,7 +12,7 @@ from contextlib import closing, contextmanager
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from urllib.parse import urlencode, urlsplit
 
-from ._errors import SurestateError
+from ._errors import SurestateError, refuse_in_simulation
 from ._types import Json
 
 _PORT = 7302
@@ -50,6 +50,7 @@ class Transport:
         silence: float | None = _SILENCE_SECONDS,
     ) -> Iterator[HTTPResponse]:
         """One attempt. Failures, also while the response is read, become SurestateError."""
+        refuse_in_simulation()
         server = self._servers[self._current]
         host, port = server.hostname or "", server.port or _PORT
         patience = min(_CONNECT_SECONDS, self.timeout)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._errors import SurestateError
+from .._errors import SurestateError, refuse_in_simulation
 from ._proto import Message, error_code, grpc, message_class, rpc
 
 Metadata = Sequence[tuple[str, str]]
@@ -47,6 +47,7 @@ class Server:
             raise self.error(failure) from None
 
     def start(self, form: str, method: str, request: object, metadata: Metadata, timeout: float | None = None) -> Any:
+        refuse_in_simulation()
         path, response = rpc(method)
         try:
             call = getattr(self._channel, form)(path, lambda sent: sent.SerializeToString(), response.FromString)

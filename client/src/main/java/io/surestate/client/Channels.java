@@ -73,6 +73,11 @@ final class Channels implements AutoCloseable {
     }
 
     private Connection newConnection(Endpoint endpoint) {
+        // A program that ssctl simulate has started must not take the jobs of a trace for those of a cluster.
+        if (System.getenv("SURESTATE_SIMULATOR") != null) {
+            throw new IllegalStateException(
+                    "a cluster cannot be called under ssctl simulate (expected: only the methods of the round)");
+        }
         ManagedChannel channel = open(endpoint);
         CommandChannel commands = new CommandChannel(channel, eventLoop.next());
         return new Connection(channel, commands, credentials.authenticate(commands));

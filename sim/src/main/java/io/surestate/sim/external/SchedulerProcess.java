@@ -39,6 +39,9 @@ final class SchedulerProcess implements AutoCloseable {
                 ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "exec </dev/null >&2\n" + command)
                         .redirectError(ProcessBuilder.Redirect.INHERIT);
                 builder.environment().put("SURESTATE_SIMULATOR", socket.toString());
+                // The libraries refuse to call a cluster then, but ssctl would leave its call to a process that does
+                // not know.
+                builder.environment().put("SSCTL_RESIDENT", "0");
                 return accept(listening, builder.start());
             } finally {
                 Files.deleteIfExists(socket);

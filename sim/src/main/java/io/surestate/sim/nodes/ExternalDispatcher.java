@@ -146,6 +146,7 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
             if (job == null) {
                 throw new SchedulerFailure("placed a gang without a job (expected: only the jobs of the trace)");
             }
+            cluster.start(gang.getJobUid());
             List<String> nodes = gang.getPlacementsList().stream()
                     .sorted(Comparator.comparingInt(Placement::getIndex))
                     .map(Placement::getNode)

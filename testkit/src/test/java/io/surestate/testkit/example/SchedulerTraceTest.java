@@ -62,6 +62,31 @@ class SchedulerTraceTest {
     }
 
     @Test
+    @Tag("scheduling")
+    void aSchedulerOnATraceSeesWhenJobsStartedAndReachesNoCluster() throws Exception {
+        Path program = Files.writeString(directory.resolve("mine.py"), """
+                from surestate.scheduler import Connection, message, run
+                def schedule(round):
+                    for job in round.running:
+                        if job.status.allocated_millis > 1:
+                            assert job.status.run_started_millis == job.status.allocated_millis, job.status
+                            try:
+                                Connection("127.0.0.1:1").call("Jobs/RequeueJob", message("RequeueJobRequest", job=job.uid), 1)
+                            except RuntimeError as refused:
+                                open(__file__ + ".refused", "w").write(str(refused))
+                    for job in round.jobs:
+                        round.place_builtin(job)
+                run("mine", schedule)
+                """);
+        List<String> command = Library.DEBIAN_PYTHON.python(program.toString());
+
+        InProcessSsctl.Result result = simulate("--workload philly:" + gpuJobs() + " --procs 20", command);
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(directory.resolve("mine.py.refused")).content().contains("cannot be called under ssctl simulate");
+    }
+
+    @Test
     void theManualBeginsWithTheExample() throws IOException {
         String example = Files.readString(Repository.file("conf/examples/scheduler/best_fit.py"));
         assertThat(example.lines()).hasSizeLessThan(50);
