@@ -128,6 +128,11 @@ public enum SlurmMode {
         return this == STRICT;
     }
 
+    /** {@code scancel --signal} waits for a named job that has not started, instead of failing at once. */
+    public boolean delaysSignalUntilStart() {
+        return this == STRICT;
+    }
+
     /** An unknown node in {@code squeue -w} or {@code scancel -w} is an error, instead of a warning. */
     public boolean refusesUnknownNode() {
         return this == STRICT;

@@ -4,6 +4,7 @@ import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.NameLists;
 import io.surestate.api.Signals;
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
@@ -24,12 +25,14 @@ import io.surestate.slurm.control.CancelDialog;
 import io.surestate.slurm.control.JobControl;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRequests;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.submit.SlurmSubmission;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,6 +77,11 @@ final class Scancel extends SlurmCommand {
     private static final List<String> SWITCHES = List.of("batch", "full", "interactive", "verbose");
 
     private static final int KILL = 9;
+
+    /** Together, these are as long as Slurm's scancel tries. */
+    private static final Duration START_PAUSE = Duration.ofSeconds(5);
+
+    private static final int START_PAUSES_MAX = 19;
 
     Scancel(CliContext context, Connection connection) {
         super(context, connection);
@@ -143,6 +151,9 @@ final class Scancel extends SlurmCommand {
                     confirmed.forEachOrdered(job -> submission.cancel(job, "scancel"));
                 }
             } else {
+                if (!ids.isEmpty() && cluster.mode().delaysSignalUntilStart()) {
+                    awaitStarts(targets, cluster);
+                }
                 JobChangeLoop.run(
                         context,
                         targets.stream()
@@ -154,6 +165,26 @@ final class Scancel extends SlurmCommand {
             reportUnknown(unknown, signal.isEmpty() && filters.isEmpty(), options, cluster, dialog);
         }
         return ExitCode.DONE;
+    }
+
+    /** Waits for a limited time until these jobs run or have ended. The long pause lets a script set its traps. */
+    private void awaitStarts(List<Job> jobs, ClusterQueries cluster) {
+        List<Job> waiting = jobs.stream().filter(Scancel::hasNotStarted).toList();
+        for (int pauses = 0; pauses < START_PAUSES_MAX && !waiting.isEmpty(); pauses++) {
+            context.caller().attach();
+            context.pause().sleep(START_PAUSE);
+            waiting = waiting.stream()
+                    .flatMap(job -> cluster.jobs().find(job.getTenant(), job.getUid()).stream())
+                    .map(GetJobResponse::getJob)
+                    .filter(Scancel::hasNotStarted)
+                    .toList();
+        }
+    }
+
+    private static boolean hasNotStarted(Job job) {
+        return !JobSelection.isArray(job)
+                && !isSignalledByFilter(job)
+                && Set.of(SlurmState.PENDING, SlurmState.RUNNING).contains(SlurmState.of(job));
     }
 
     private void cancelSteps(List<StepId> steps, SlurmOptions options, CancelDialog dialog) {

@@ -36,6 +36,14 @@ import picocli.CommandLine.Command;
 final class Sstat extends SlurmCommand {
     static final OptionSyntax SYNTAX = new OptionSyntax(
             "jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert helpformat|e");
+    /** These fields of Slurm are empty, so that a format that names them still gives the others. */
+    private static final String UNMEASURED =
+            "MaxVMSize AveVMSize MaxPages AvePages MaxDiskRead MaxDiskWrite AveDiskRead AveDiskWrite AveCPUFreq"
+                    + " MaxVMSizeNode MaxVMSizeTask MaxPagesNode MaxPagesTask MaxDiskReadNode MaxDiskReadTask MaxDiskWriteNode MaxDiskWriteTask"
+                    + " MaxRSSTask MinCPUNode MinCPUTask Pids ReqCPUFreq ReqCPUFreqMin ReqCPUFreqMax ReqCPUFreqGov"
+                    + " TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMinNode TRESUsageInMinTask TRESUsageOutAve TRESUsageOutTot"
+                    + " TRESUsageOutMax TRESUsageOutMaxNode TRESUsageOutMaxTask TRESUsageOutMin TRESUsageOutMinNode TRESUsageOutMinTask";
+
     private static final String DEFAULT = "JobID,MaxRSS,MaxRSSNode,AveRSS,MinCPU,AveCPU,NTasks,ConsumedEnergy";
 
     /**
@@ -53,7 +61,8 @@ final class Sstat extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         if (options.has("helpformat")) {
-            columns().names().forEach(context.out()::println);
+            // Slurm spells one name so, and the case of a field does not matter.
+            columns().names().forEach(name -> context.out().println(name.replace("NodeList", "Nodelist")));
             return ExitCode.DONE;
         }
         List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream())
@@ -130,10 +139,7 @@ final class Sstat extends SlurmCommand {
                     .getSum();
             return joules == 0 ? "" : Long.toString(joules);
         });
-        columns.add(
-                "MaxVMSize AveVMSize MaxPages AvePages MaxDiskRead MaxDiskWrite AveDiskRead AveDiskWrite AveCPUFreq",
-                "",
-                job -> "");
+        columns.add(UNMEASURED, "", job -> "");
         return columns;
     }
 

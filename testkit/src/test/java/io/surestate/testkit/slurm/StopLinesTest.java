@@ -53,6 +53,14 @@ class StopLinesTest extends TwoNodeSlurm {
     }
 
     @Test
+    void aSignalWaitsForItsJobToStart() throws Exception {
+        assertThat(inMode(true, """
+                id=$(sbatch --parsable -b now+6 -e errors --wrap 'exec sleep 600')
+                scancel --batch --signal=TERM $id 2>&1
+                """)).isEmpty();
+    }
+
+    @Test
     void theDefaultModeKeepsTheOutputAsItWas() throws Exception {
         assertThat(inMode(false, """
                 start; scancel $id; finish
