@@ -156,8 +156,6 @@ sub hold_node {
 }
 
 sub report_stop {
-    # The handler runs within waitpid, whose status it must keep.
-    local ($?, $!);
     warn $_ for Step::SlurmText::take_stop_line();
     return;
 }

@@ -24,10 +24,10 @@ sub signal_name {
 sub take_stop_line {
     my $mark = (state_directory() =~ s{[^/]+\z}{}r) . STOP_CAUSE_PREFIX . 'END_CODE_';
     my ($cause) = grep { unlink "$mark$_" } sort keys %CAUSES or return;
-    my ($second, $minute, $hour, $day, $month, $year) = localtime;
+    my ($seconds, $minute, $hour, $day, $month, $year) = localtime;
     return sprintf "slurmstepd: error: *** %s ON %s CANCELLED AT %04d-%02d-%02dT%02d:%02d:%02d%s ***\n",
         $ENV{ +SRUN_JOB_VARIABLE } ? "STEP $ENV{SLURM_JOB_ID}.0" : "JOB $ENV{SLURM_JOB_ID}", $ENV{SURESTATE_NODE},
-        $year + 1900, $month + 1, $day, $hour, $minute, $second, $CAUSES{$cause} && " DUE TO $CAUSES{$cause}";
+        $year + 1900, $month + 1, $day, $hour, $minute, $seconds, $CAUSES{$cause} && " DUE TO $CAUSES{$cause}";
 }
 
 1;
