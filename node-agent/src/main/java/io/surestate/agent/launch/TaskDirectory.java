@@ -1,8 +1,7 @@
 package io.surestate.agent.launch;
 
-import io.surestate.api.v1.EndCode;
-
 import io.surestate.api.StepProtocol;
+import io.surestate.api.v1.EndCode;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

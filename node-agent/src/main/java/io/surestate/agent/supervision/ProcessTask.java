@@ -1,7 +1,5 @@
 package io.surestate.agent.supervision;
 
-import io.surestate.api.BatchSupervisor;
-
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointSignal;
 import io.surestate.agent.checkpoint.CheckpointWatch;
@@ -14,6 +12,7 @@ import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.BatchSupervisor;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;

@@ -168,7 +168,9 @@ public final class SbatchOptions {
         for (String stream : List.of("input", "output", "error")) {
             options.get(stream).map(FileNames::withoutEscapes).ifPresent(name -> options.put(stream, name));
         }
-        options.get("nodes").filter(range -> range.matches("-[0-9]+[kK]?")).ifPresent(range -> options.put("nodes", 1 + range));
+        options.get("nodes")
+                .filter(range -> range.matches("-[0-9]+[kK]?"))
+                .ifPresent(range -> options.put("nodes", 1 + range));
         Distribution.addDefaults(options, submitter);
         options.get("nodefile").ifPresent(file -> options.put("nodelist", file.contains("/") ? file : "./" + file));
         for (String item : options.list("tres-per-task")) {

@@ -1,9 +1,8 @@
 package io.surestate.slurm.job;
 
-import io.surestate.slurm.batch.SbatchJob;
-
 import io.surestate.api.HostRanges;
 import io.surestate.api.SubmitterIds;
+import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import java.util.function.Function;

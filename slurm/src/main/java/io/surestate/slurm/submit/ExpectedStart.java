@@ -1,20 +1,19 @@
 package io.surestate.slurm.submit;
 
+import io.surestate.api.HostRanges;
+import io.surestate.api.JobFilters;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
-import io.surestate.api.HostRanges;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
-import io.surestate.api.JobFilters;
-import java.util.List;
 import io.surestate.api.v1.SchedulingGrpc;
-import io.surestate.command.connect.Session;
-import io.surestate.slurm.format.SlurmText;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TaskGroup;
-import java.time.ZoneId;
-
 import io.surestate.client.SurestateException;
+import io.surestate.command.connect.Session;
+import io.surestate.slurm.format.SlurmText;
+import java.time.ZoneId;
+import java.util.List;
 
 /** Words the answer of {@code --test-only}. What the servers do not know is left out, and the job's number is 0, which no job has. */
 final class ExpectedStart {
@@ -27,7 +26,10 @@ final class ExpectedStart {
         try {
             ExplainJobResponse reply = session.call(
                     SchedulingGrpc.getExplainJobMethod(),
-                    ExplainJobRequest.newBuilder().setTenant(admitted.getTenant()).setDraft(draft).build());
+                    ExplainJobRequest.newBuilder()
+                            .setTenant(admitted.getTenant())
+                            .setDraft(draft)
+                            .build());
             return lines(admitted, reply.getExplanation(), zone);
         } catch (SurestateException refused) {
             return List.of("no expected start: " + refused.detail().getMessage());
@@ -41,7 +43,8 @@ final class ExpectedStart {
         }
         List<TaskGroup> groups = job.getSpec().getGroupsList();
         long cpus = groups.stream()
-                .mapToLong(group -> group.getCount() * SlurmText.cpus(group.getResources().getCpuMillicores()))
+                .mapToLong(group ->
+                        group.getCount() * SlurmText.cpus(group.getResources().getCpuMillicores()))
                 .sum();
         String start = "Job 0 to start at " + SlurmText.time(why.getExpectedStartMillis(), zone, "")
                 // A job with whole nodes gets more CPUs than it asks for.

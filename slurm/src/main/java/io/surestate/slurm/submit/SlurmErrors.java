@@ -1,7 +1,5 @@
 package io.surestate.slurm.submit;
 
-import io.surestate.slurm.batch.TemporaryDisk;
-
 import io.surestate.api.ErrorCodes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.NodeSpec;
@@ -10,6 +8,7 @@ import io.surestate.client.SurestateException;
 import io.surestate.command.CliException;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.InputVariables;
+import io.surestate.slurm.batch.TemporaryDisk;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Collection;
 import java.util.Locale;
