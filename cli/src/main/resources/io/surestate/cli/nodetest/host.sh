@@ -1,6 +1,7 @@
 #!/bin/sh
 # Prints the settings of the host that HostChecks reads, in the format of probe.sh. It runs before that, in a task without an image.
 # Tests set $root to a directory of stand-in files.
+# shellcheck disable=SC2154
 
 host_fact() {
   (IFS='	' && printf '%s\n' "$*")
