@@ -16,6 +16,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.ClusterName;
+import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.control.HostOrder;
 import io.surestate.slurm.control.JobControl;
@@ -275,7 +276,8 @@ final class Scontrol extends SlurmCommand {
             printJson(session, "partitions", found.stream());
             return;
         }
-        List<List<String>> records = ClusterRecords.partitions(Partitions.of(session), NodeLists.all(session), named);
+        List<List<String>> records = ClusterRecords.partitions(
+                SlurmMode.of(session.status().getMeta()), Partitions.of(session), NodeLists.all(session), named);
         printHeading(session, records.size(), options);
         records.forEach(lines -> print(lines.stream(), options));
     }

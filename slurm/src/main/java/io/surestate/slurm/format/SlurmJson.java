@@ -1,6 +1,8 @@
 package io.surestate.slurm.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -49,7 +51,7 @@ public final class SlurmJson {
     /** Prints the whole document, whose records are under {@code key}. It holds one record at a time. */
     public static void print(
             String command, String cluster, Version version, String key, Stream<SlurmJson> records, PrintStream out) {
-        try (JsonGenerator json = MAPPER.writerWithDefaultPrettyPrinter()
+        try (JsonGenerator json = MAPPER.writer(printer(command))
                 .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
                 .without(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT)
                 .createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
@@ -70,6 +72,13 @@ public final class SlurmJson {
             throw new UncheckedIOException(impossible);
         }
         out.println();
+    }
+
+    /** Slurm has no space before a colon. The documents of the other commands were released with one, and keep it. */
+    private static DefaultPrettyPrinter printer(String command) {
+        return new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                .withObjectFieldValueSpacing(
+                        command.equals("scontrol") ? Separators.Spacing.AFTER : Separators.Spacing.BOTH));
     }
 
     /** Prints this object as the whole document. */

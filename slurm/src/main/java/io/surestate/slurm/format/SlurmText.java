@@ -26,6 +26,13 @@ public final class SlurmText {
                 + twoDigits(length.toMinutesPart()) + ":" + twoDigits(length.toSecondsPart());
     }
 
+    /** Formats CPU time as sacct does, which has milliseconds below an hour: {@code 01:02.345}. */
+    public static String cpuTime(long millis) {
+        return millis % 1_000 == 0 || millis >= Duration.ofHours(1).toMillis()
+                ? duration(millis)
+                : duration(millis).substring("00:".length()) + String.format(Locale.ROOT, ".%03d", millis % 1_000);
+    }
+
     private static String twoDigits(int value) {
         return value < 10 ? "0" + value : Integer.toString(value);
     }

@@ -6,8 +6,12 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Resources;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.SlurmMode;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
 
 /** Holds Slurm's trackable resources of a whole job. */
 public record Tres(long millicores, long memoryBytes, long gpus) {
@@ -40,6 +44,19 @@ public record Tres(long millicores, long memoryBytes, long gpus) {
 
     public Tres plus(Tres other) {
         return new Tres(millicores + other.millicores, memoryBytes + other.memoryBytes, gpus + other.gpus);
+    }
+
+    /** Formats the amounts as squeue and scontrol do. Without weights, Slurm bills the CPUs. */
+    public String text(LongFunction<String> size, OptionalLong nodes, boolean billed) {
+        return "cpu=" + cpus() + ",mem=" + size.apply(memoryBytes)
+                + (nodes.isPresent() ? ",node=" + nodes.getAsLong() : "")
+                + (billed ? ",billing=" + cpus() : "")
+                + (gpus == 0 ? "" : ",gres/gpu=" + gpus);
+    }
+
+    /** Returns the format of the memory of nodes and partitions. */
+    public static LongFunction<String> sizeOfNodes(SlurmMode mode) {
+        return mode.printsGresAsSlurm() ? SlurmText::size : bytes -> bytes / Values.MEBIBYTE + "M";
     }
 
     public long cpus() {

@@ -4,9 +4,9 @@ import io.surestate.api.BatchSupervisor;
 import io.surestate.api.JobFilters;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.TaskUsage;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
-import io.surestate.slurm.format.Tres;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -54,8 +54,10 @@ public final class AccountingColumns {
                 case "Start" -> row.run().startMillis() == 0 && row.run().endMillis() != 0 ? "None" : text;
                 case "NodeList" -> row.isUnplaced() ? NO_NODES : text;
                 case "AllocCPUS", "NCPUS", "AllocNodes" -> row.isUnplaced() ? "0" : text;
-                case "AllocTRES" -> row.isUnplaced() ? "" : withBilling(text, row.allocated());
-                case "ReqTRES" -> withBilling(text, row.requested());
+                case "AllocTRES" -> row.isUnplaced() ? "" : sorted(text);
+                case "ReqTRES" -> sorted(text);
+                case "TotalCPU" -> totalCpu(row, text);
+                case "Comment", "Constraints", "Reservation", "WCKey" -> text.equals("(null)") ? "" : text;
                 case "Group" -> groupNames.get().getOrDefault(text, text);
                 default -> text;
             };
@@ -72,10 +74,20 @@ public final class AccountingColumns {
         return SubmitterIds.of(row.group()).filter(ids -> byOwner).map(SubmitterIds::uid);
     }
 
-    /** Without weights, Slurm bills the CPUs. It lists the resources in the order of their names. */
-    private static String withBilling(String tres, Tres amounts) {
-        return Stream.of(("billing=" + amounts.cpus() + "," + tres).split(",", -1))
-                .sorted()
-                .collect(Collectors.joining(","));
+    /** Slurm's accounting lists the resources in the order of their names. */
+    private static String sorted(String tres) {
+        return Stream.of(tres.split(",", -1)).sorted().collect(Collectors.joining(","));
+    }
+
+    /** Slurm has no CPU time for a run that has ended without a report, and programs fail on an empty field. */
+    private static String totalCpu(JobRecord row, String otherwise) {
+        return cpuMillis(row)
+                .or(() -> Optional.of(0L).filter(none -> row.run().endMillis() != 0))
+                .map(SlurmText::cpuTime)
+                .orElse(otherwise);
+    }
+
+    static Optional<Long> cpuMillis(JobRecord row) {
+        return row.usage().stream().map(TaskUsage::getCpuMillis).reduce(Long::sum);
     }
 }

@@ -20,6 +20,7 @@ import io.surestate.slurm.options.SlurmOptions;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -97,9 +98,7 @@ public final class JobColumns {
         columns.add(
                 "TotalCPU",
                 "",
-                row -> row.usage().stream()
-                        .map(TaskUsage::getCpuMillis)
-                        .reduce(Long::sum)
+                row -> AccountingColumns.cpuMillis(row)
                         .map(SlurmText::duration)
                         .orElseGet(() -> AccountingColumns.cpuTimeIfUnplaced(row)));
         return columns;
@@ -305,8 +304,8 @@ public final class JobColumns {
     }
 
     private String tres(Tres amounts, JobRecord row) {
-        return "cpu=" + amounts.cpus() + ",mem=" + size.apply(amounts.memoryBytes()) + ",node=" + row.nodeCount()
-                + (amounts.gpus() == 0 ? "" : ",gres/gpu=" + amounts.gpus());
+        return amounts.text(
+                size, OptionalLong.of(row.nodeCount()), row.cluster().mode().printsGresAsSlurm());
     }
 
     private static String directory(JobRecord row) {

@@ -11,15 +11,18 @@ import io.surestate.api.v1.Recurrence;
 import io.surestate.command.CliException;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
+import io.surestate.slurm.format.Tres;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,8 +70,9 @@ public final class ClusterRecords {
      *
      * @param named is empty for all partitions
      */
-    public static List<List<String>> partitions(Partitions partitions, List<NodeLists.Entry> nodes, String named) {
-        return partitions(partitions, nodes, named, ClusterRecords::partition);
+    public static List<List<String>> partitions(
+            SlurmMode mode, Partitions partitions, List<NodeLists.Entry> nodes, String named) {
+        return partitions(partitions, nodes, named, (rules, inside) -> partition(mode, rules, inside));
     }
 
     static <T> List<T> partitions(
@@ -101,9 +105,11 @@ public final class ClusterRecords {
         return records;
     }
 
-    private static List<String> partition(JobClass rules, List<NodeLists.Entry> nodes) {
-        long cpus = SlurmText.cpus(sum(nodes, NodeUsage::getCpuMillicoresTotal));
-        long gpus = sum(nodes, NodeUsage::getDevicesTotal);
+    private static List<String> partition(SlurmMode mode, JobClass rules, List<NodeLists.Entry> nodes) {
+        Tres all = new Tres(
+                sum(nodes, NodeUsage::getCpuMillicoresTotal),
+                sum(nodes, NodeUsage::getMemoryBytesTotal),
+                sum(nodes, NodeUsage::getDevicesTotal));
         int mostNodes = rules.getMaxJob().getNodes();
         long memoryPerCpu = rules.getDefaultMemoryPerCpuBytes() / Values.MEBIBYTE;
         return List.of(
@@ -113,7 +119,7 @@ public final class ClusterRecords {
                 "Nodes="
                         + SlurmText.orNull(
                                 hosts(nodes.stream().map(entry -> entry.node().getName()))),
-                "State=" + (JobClasses.isClosed(rules) ? "DRAIN" : "UP") + " TotalCPUs=" + cpus + " TotalNodes="
+                "State=" + (JobClasses.isClosed(rules) ? "DRAIN" : "UP") + " TotalCPUs=" + all.cpus() + " TotalNodes="
                         + nodes.size(),
                 access(rules),
                 "DefaultTime=" + time(rules.getDefaultTimeLimitMillis(), "NONE") + " MinNodes="
@@ -124,8 +130,7 @@ public final class ClusterRecords {
                         + (rules.getExclusive() ? "EXCLUSIVE" : "NO") + " OverTimeLimit=NONE",
                 "PriorityTier=" + rules.getPriority() + " PreemptMode="
                         + (rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF"),
-                "TRES=cpu=" + cpus + ",mem=" + sum(nodes, NodeUsage::getMemoryBytesTotal) / Values.MEBIBYTE + "M,node="
-                        + nodes.size() + (gpus == 0 ? "" : ",gres/gpu=" + gpus));
+                "TRES=" + all.text(Tres.sizeOfNodes(mode), OptionalLong.of(nodes.size()), mode.printsGresAsSlurm()));
     }
 
     private static String access(JobClass rules) {

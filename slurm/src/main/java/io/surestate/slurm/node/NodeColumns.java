@@ -13,17 +13,20 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.TemporaryDisk;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
+import io.surestate.slurm.format.Tres;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -184,13 +187,7 @@ public final class NodeColumns {
                 row -> row.reading().map(HostReading::getArchitecture).orElse("N/A"));
         add("Comment", "COMMENT", entry -> "(null)");
         add("Extra", "EXTRA", entry -> "(null)");
-        add(
-                "CfgTRES",
-                "TRES",
-                entry -> tres(
-                        cpus(entry),
-                        entry.usage().getMemoryBytesTotal(),
-                        entry.usage().getDevicesTotal()));
+        columns.add("CfgTRES", "TRES", NodeColumns::configuredTres);
         add("m Memory RealMemory", "MEMORY", entry -> entry.usage().getMemoryBytesTotal() / Values.MEBIBYTE);
         add("G Gres", "GRES", entry -> gres(entry.node()));
         add("f Features AvailableFeatures", "AVAIL_FEATURES", NodeColumns::features);
@@ -213,19 +210,22 @@ public final class NodeColumns {
         return cpus(entry) / sockets(entry);
     }
 
-    private static String tres(long cpus, long memoryBytes, long devices) {
-        return "cpu=" + cpus + ",mem=" + memoryBytes / Values.MEBIBYTE + "M"
-                + (devices == 0 ? "" : ",gres/gpu=" + devices);
+    private static String configuredTres(NodeRow row) {
+        NodeUsage usage = row.first().usage();
+        SlurmMode mode = row.facts().mode();
+        return new Tres(usage.getCpuMillicoresTotal(), usage.getMemoryBytesTotal(), usage.getDevicesTotal())
+                .text(Tres.sizeOfNodes(mode), OptionalLong.empty(), mode.printsGresAsSlurm());
     }
 
-    private static String allocatedTres(NodeLists.Entry entry) {
-        NodeUsage usage = entry.usage();
+    private static String allocatedTres(NodeRow row) {
+        NodeUsage usage = row.first().usage();
+        Tres held = new Tres(
+                usage.getCpuMillicoresTotal() - usage.getCpuMillicoresFree(),
+                usage.getMemoryBytesTotal() - usage.getMemoryBytesFree(),
+                usage.getDevicesTotal() - usage.getDevicesFree());
         return usage.getAllocations() == 0
                 ? ""
-                : tres(
-                        usedCpus(entry),
-                        usage.getMemoryBytesTotal() - usage.getMemoryBytesFree(),
-                        usage.getDevicesTotal() - usage.getDevicesFree());
+                : held.text(Tres.sizeOfNodes(row.facts().mode()), OptionalLong.empty(), false);
     }
 
     private void status() {
@@ -240,7 +240,7 @@ public final class NodeColumns {
                 "StateComplete",
                 "STATECOMPLETE",
                 entry -> String.join("+", flags(entry)).toLowerCase(Locale.ROOT));
-        add("AllocTRES", "TRES", NodeColumns::allocatedTres);
+        columns.add("AllocTRES", "TRES", NodeColumns::allocatedTres);
         add(
                 "SlurmdStartTime",
                 "START_TIME",

@@ -33,9 +33,9 @@ public record SchedulerReport(SchedulerStatistics counted, GetStatusResponse sta
                         "",
                         "Jobs submitted: " + counted.getJobsSubmitted(),
                         "Jobs started:   " + counted.getJobsStarted(),
-                        "Jobs completed: " + counted.getJobsSucceeded(),
+                        "Jobs completed: " + completed(),
                         "Jobs canceled:  " + counted.getJobsCancelled(),
-                        "Jobs failed:    " + counted.getJobsFailed(),
+                        "Jobs failed:    " + counted.getJobsNodeFailed(),
                         "",
                         "Jobs pending:   " + status.getJobsPending(),
                         "Jobs running:   " + status.getJobsActive(),
@@ -58,9 +58,9 @@ public record SchedulerReport(SchedulerStatistics counted, GetStatusResponse sta
         return json.put("statistics/server_thread_count", counted.getThreads())
                 .put("statistics/jobs_submitted", counted.getJobsSubmitted())
                 .put("statistics/jobs_started", counted.getJobsStarted())
-                .put("statistics/jobs_completed", counted.getJobsSucceeded())
+                .put("statistics/jobs_completed", completed())
                 .put("statistics/jobs_canceled", counted.getJobsCancelled())
-                .put("statistics/jobs_failed", counted.getJobsFailed())
+                .put("statistics/jobs_failed", counted.getJobsNodeFailed())
                 .put("statistics/jobs_pending", status.getJobsPending())
                 .put("statistics/jobs_running", status.getJobsActive())
                 .put("statistics/schedule_cycle_last", counted.getLastPassMicros())
@@ -69,6 +69,11 @@ public record SchedulerReport(SchedulerStatistics counted, GetStatusResponse sta
                 .put("statistics/schedule_cycle_total", counted.getPasses())
                 .put("statistics/schedule_cycle_mean", meanMicros())
                 .put("statistics/schedule_cycle_per_minute", passesPerMinute());
+    }
+
+    /** Slurm counts a job as completed whatever its exit code, and as failed only if the cluster is at fault. */
+    private long completed() {
+        return counted.getJobsSucceeded() + counted.getJobsFailed() - counted.getJobsNodeFailed();
     }
 
     private long meanMicros() {

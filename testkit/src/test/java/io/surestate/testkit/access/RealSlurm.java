@@ -33,6 +33,8 @@ public final class RealSlurm implements AutoCloseable {
             SchedulerParameters=batch_sched_delay=0,sched_min_interval=0,sched_interval=1
             SlurmdParameters=config_overrides
             MailProg=/bin/true
+            """;
+    private static final String FOUR_NODES = """
             NodeName=fake-[00000-00003] NodeHostname=localhost NodeAddr=127.0.0.1 Port=[17000-17003] CPUs=64 RealMemory=524288 Gres=gpu:8
             """;
 
@@ -45,7 +47,7 @@ public final class RealSlurm implements AutoCloseable {
     /**
      * Starts the daemons.
      *
-     * @param conf further lines of slurm.conf
+     * @param conf further lines of slurm.conf, where one line with {@code NodeName} may name other nodes
      * @param rules commands that fill the accounting database
      */
     public RealSlurm(Path directory, String conf, String rules) throws IOException {
@@ -55,7 +57,8 @@ public final class RealSlurm implements AutoCloseable {
                                 .anyMatch(root -> Files.exists(Path.of(root + "/usr/sbin/slurmdbd"))),
                 "needs root, and slurmdbd as .ci/long unpacks it");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.writeString(directory.resolve("slurm.conf"), DAEMONS + conf);
+        Files.writeString(
+                directory.resolve("slurm.conf"), DAEMONS + (conf.contains("NodeName=") ? "" : FOUR_NODES) + conf);
         Files.writeString(directory.resolve("rules"), rules);
         process = new ProcessBuilder(
                         Repository.file("testkit/src/test/workflows/real-slurm").toString(), directory.toString())

@@ -17,7 +17,7 @@ public final class StepAccounting {
     /** Other fields of the job are empty on the line of a step. */
     private static final Set<String> OF_JOB = Set.of("account", "cluster");
 
-    /** Usage is measured for the job as a whole, and shown on the line of its script too. */
+    /** Usage is measured for the job as a whole, and shown on the line of the step that stands for it too. */
     private static final Set<String> OF_SCRIPT = Set.of(
             "maxrss",
             "maxrssnode",
@@ -33,8 +33,13 @@ public final class StepAccounting {
      * One line shows a job or one of its steps.
      *
      * @param step is empty on the job's own line
+     * @param hasJobsUsage whether the step has used what the job has
      */
-    public record Line(JobRecord job, Optional<StepRow> step) {}
+    public record Line(JobRecord job, Optional<StepRow> step, boolean hasJobsUsage) {
+        public Line(JobRecord job, Optional<StepRow> step) {
+            this(job, step, step.filter(StepRow::isBatch).isPresent());
+        }
+    }
 
     private StepAccounting() {}
 
@@ -42,9 +47,7 @@ public final class StepAccounting {
         Columns<StepRow> ofSteps = StepRow.columns(times, () -> nowMillis, true);
         return ofJobs.derive((column, line) -> {
             String name = column.name().toLowerCase(Locale.ROOT);
-            if (line.step().isEmpty()
-                    || OF_JOB.contains(name)
-                    || (line.step().get().isBatch() && OF_SCRIPT.contains(name))) {
+            if (line.step().isEmpty() || OF_JOB.contains(name) || (line.hasJobsUsage() && OF_SCRIPT.contains(name))) {
                 return column.value().apply(line.job());
             }
             return ofSteps.has(column.name())
@@ -73,8 +76,16 @@ public final class StepAccounting {
             steps.stream()
                     .filter(step -> (whole && allSteps)
                             || ids.stream().anyMatch(id -> !id.step().isEmpty() && id.names(step)))
-                    .forEach(step -> lines.add(new Line(job, Optional.of(step))));
+                    .forEach(step -> lines.add(new Line(job, Optional.of(step), isWholeJob(step, steps))));
         }
         return lines;
+    }
+
+    /** Usage is measured by node, and Slurm's is by task. So a step without a script needs to be alone, with one task on each node. */
+    private static boolean isWholeJob(StepRow row, List<StepRow> steps) {
+        return row.isBatch()
+                || (steps.size() == 1
+                        && row.step().getTasks() == row.job().nodeCount()
+                        && row.step().getNodeCount() == row.job().nodeCount());
     }
 }
