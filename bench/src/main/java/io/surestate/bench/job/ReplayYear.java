@@ -64,7 +64,7 @@ public final class ReplayYear implements Callable<Integer> {
                 List.of(),
                 List.of(),
                 true);
-        Recording recording = new Recording(jobs(), HOUR);
+        Recording recording = Recording.untilLastArrival(jobs(), HOUR);
         began = System.nanoTime();
         SiteReplay replay = new SiteReplay(site, QueueOrder.AREA_LEARNED, Backfill.EASY, this::report);
         Comparison.Figures all = Comparison.of(recording, replay.play(recording), replay.nodes())

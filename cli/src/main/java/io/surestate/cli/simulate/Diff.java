@@ -64,7 +64,7 @@ public final class Diff extends ClusterCommand {
     @Option(
             names = "--history",
             paramLabel = "FILE",
-            description = "With --replay: take the jobs from the output of ssctl export.")
+            description = "With --replay: take the jobs from the output of ssctl export --unfinished.")
     private String history = "";
 
     @Mixin

@@ -42,18 +42,24 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
                     effect.refused(),
                     effect.preempted());
         }
-        List<String> notes = new ArrayList<>(List.of("each pair is the present / the proposed rules", error()));
+        List<String> notes = new ArrayList<>(
+                List.of("each pair is the present / the proposed rules, each over the jobs that it runs", error()));
         notes.addAll(caveats);
         ReplayText.problems(rehearsal.notRunToday().stream())
                 .forEach(problem -> notes.add("also under the present rules, " + problem));
         return (diffs.isEmpty() ? "" : "\n")
                 + table
                 + ReplayText.notes(notes)
-                + loser().map(effect -> "Loses most: " + title(effect) + ", whose mean wait grows by "
-                                + ReplayText.time(effect.loss()) + "\n")
-                        .orElse("")
+                + loser().map(RehearsalReport::loss).orElse("")
                 + list("Refused", rehearsal.refused())
                 + list("Preempted", rehearsal.preempted());
+    }
+
+    private static String loss(Rehearsal.Effect effect) {
+        return "Loses most: " + title(effect)
+                + (effect.refused() > 0
+                        ? ", with " + Words.counted(effect.refused(), "job") + " refused\n"
+                        : ", whose mean wait grows by " + ReplayText.time(effect.loss()) + "\n");
     }
 
     private String error() {
@@ -69,11 +75,12 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
         return note + share + (Math.abs(error) > TRUSTED_ERROR * recorded ? ", so trust only larger changes" : "");
     }
 
-    /** Returns the tenant whose mean wait grows most. */
+    /** Returns the tenant that has the most jobs refused, or else the one whose mean wait grows most. */
     private Optional<Rehearsal.Effect> loser() {
         return rehearsal.effects().stream()
-                .filter(effect -> kind(effect).equals("tenant") && effect.loss() >= NEGLIGIBLE_SECONDS)
-                .max(Comparator.comparingDouble(Rehearsal.Effect::loss));
+                .filter(effect ->
+                        kind(effect).equals("tenant") && (effect.refused() > 0 || effect.loss() >= NEGLIGIBLE_SECONDS))
+                .max(Comparator.comparingLong(Rehearsal.Effect::refused).thenComparingDouble(Rehearsal.Effect::loss));
     }
 
     private static String list(String heading, List<ReplayedJob> jobs) {

@@ -21,7 +21,7 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
     /**
      * Waits are in seconds.
      *
-     * @param cpuUtilization of the partition's nodes, or else of all, from the start of the window to the last arrival
+     * @param cpuUtilization of the partition's nodes, or else of all, within the window
      */
     public record Figures(double meanWait, double p95Wait, double cpuUtilization, double gpuUtilization) {}
 
@@ -34,7 +34,7 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
 
     /** Returns the line of all jobs, then those of the partitions, then those of the accounts. */
     public static List<Comparison> of(Recording recording, List<ReplayedJob> jobs, List<NodeSpec> nodes) {
-        Window window = window(recording);
+        Window window = new Window(recording.fromMillis(), recording.toMillis());
         List<ReplayedJob> started = started(jobs);
         List<Comparison> lines = new ArrayList<>(List.of(line("all", "", started, nodes, window)));
         by(started, RecordedJob.Owner::partition)
@@ -48,7 +48,8 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
     static List<Comparison> withQos(Recording recording, List<ReplayedJob> jobs, List<NodeSpec> nodes) {
         List<Comparison> lines = new ArrayList<>(of(recording, jobs, nodes));
         by(started(jobs), RecordedJob.Owner::qos)
-                .forEach((name, own) -> lines.add(line("qos", name, own, nodes, window(recording))));
+                .forEach((name, own) -> lines.add(
+                        line("qos", name, own, nodes, new Window(recording.fromMillis(), recording.toMillis()))));
         return lines.stream()
                 .filter(line -> line.kind.equals("all") || !line.name.isEmpty())
                 .toList();
@@ -66,16 +67,6 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
 
     private static List<ReplayedJob> started(List<ReplayedJob> jobs) {
         return jobs.stream().filter(job -> job.recorded().started()).toList();
-    }
-
-    private static Window window(Recording recording) {
-        long from = recording.fromMillis();
-        long lastArrival = recording.jobs().get(recording.jobs().size() - 1).eligible();
-        long lastEnd = recording.jobs().stream()
-                .mapToLong(job -> job.start() + job.run())
-                .max()
-                .orElseThrow();
-        return new Window(from, lastArrival > from ? lastArrival : Math.max(lastEnd, from + 1));
     }
 
     /** A partition that the rules do not have may use all nodes. */

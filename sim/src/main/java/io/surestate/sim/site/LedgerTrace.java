@@ -75,7 +75,8 @@ public final class LedgerTrace {
                 .map(entry -> afterDependencies(
                         entry.getValue(), dependencies.getOrDefault(entry.getKey(), Dependencies.getDefaultInstance())))
                 .toList();
-        return Optional.of(new Recording(Recording.completed(jobs, Math.max(lastMillis, nowMillis)), fromMillis))
+        long end = Math.max(fromMillis + 1, Math.max(lastMillis, nowMillis));
+        return Optional.of(new Recording(Recording.completed(jobs, end), fromMillis, end))
                 .filter(recording -> jobs.stream().anyMatch(recording::counts));
     }
 

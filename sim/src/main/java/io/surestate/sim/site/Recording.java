@@ -9,11 +9,21 @@ import java.util.List;
  *
  * @param jobs are in the order in which they became eligible
  * @param fromMillis is the start of the window
+ * @param toMillis is its end, up to which the use of the nodes counts
  */
-public record Recording(List<RecordedJob> jobs, long fromMillis) {
+public record Recording(List<RecordedJob> jobs, long fromMillis, long toMillis) {
 
     /** Stands for the run time of a job that had not ended. */
     static final long UNFINISHED = -1;
+
+    /** Returns a recording whose window ends with the last arrival, since the nodes only drain after that. */
+    public static Recording untilLastArrival(List<RecordedJob> jobs, long fromMillis) {
+        long lastArrival = jobs.get(jobs.size() - 1).eligible();
+        long lastEnd =
+                jobs.stream().mapToLong(job -> job.start() + job.run()).max().orElseThrow();
+        return new Recording(
+                jobs, fromMillis, lastArrival > fromMillis ? lastArrival : Math.max(lastEnd, fromMillis + 1));
+    }
 
     /** A job that still ran ends with the recording, and one that never started would run for the mean time, within its limit. */
     static List<RecordedJob> completed(List<RecordedJob> jobs, long endMillis) {

@@ -43,7 +43,8 @@ public record SacctTrace(List<RecordedJob> jobs, int leftOut, Optional<String> u
                 .orElseThrow();
         boolean lacksEarlierJobs =
                 UnexplainedWaits.of(jobs, nodes, countsMemory, 0).firstMillis() < firstEnd;
-        return new Recording(jobs, lacksEarlierJobs ? firstEnd : jobs.get(0).eligible());
+        return Recording.untilLastArrival(
+                jobs, lacksEarlierJobs ? firstEnd : jobs.get(0).eligible());
     }
 
     /** Returns the part of the waiting time within the window that the file's jobs do not explain. */

@@ -3,6 +3,7 @@ package io.surestate.slurm.commands;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
+import io.surestate.api.Names;
 import io.surestate.api.v1.Job;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
@@ -109,13 +110,17 @@ final class Sacct extends SlurmCommand {
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             for (String id : JobSelection.ids(List.of(ids))) {
-                cluster.jobs().find(id).ifPresent(found -> {
-                    context.out().println("Batch Script for " + id + "\n" + "-".repeat(RULE_CHARS));
-                    context.out()
-                            .println(JobInspection.script(found.getJob())
-                                    .orElse("NONE")
-                                    .stripTrailing());
-                });
+                cluster.jobs()
+                        .find(id)
+                        .ifPresentOrElse(
+                                found -> {
+                                    context.out().println("Batch Script for " + id + "\n" + "-".repeat(RULE_CHARS));
+                                    context.out()
+                                            .println(JobInspection.script(found.getJob())
+                                                    .orElse("NONE")
+                                                    .stripTrailing());
+                                },
+                                () -> context.err().println("sacct: warning: no job " + Names.shown(id)));
             }
         }
         return ExitCode.DONE;

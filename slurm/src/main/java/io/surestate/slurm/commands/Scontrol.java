@@ -123,8 +123,13 @@ final class Scontrol extends SlurmCommand {
         String subject = operands.stream().skip(verbs).collect(Collectors.joining(","));
         List<String> arguments = words.stream().skip(verbs).toList();
         JobControl control = new JobControl(context, connection);
-        if (!command.matches("ping|show (jobs?|jobid|steps?|nodes?|part(itions?)?|res(ervations?)?|lic(enses?)?)")) {
-            options.refuse("json", "only with ping, or show job, step, node, partition, reservation or licenses");
+        if (options.has("json")
+                && !command.matches(
+                        "ping|show (jobs?|jobid|steps?|nodes?|part(itions?)?|res(ervations?)?|lic(enses?)?)")) {
+            throw Values.bad(
+                    "command",
+                    command,
+                    "with --json, ping, or show job, step, node, partition, reservation or licenses");
         }
         switch (command) {
             case "show hostname", "show hostnames", "show host" ->

@@ -195,6 +195,9 @@ final class Srun extends SlurmCommand {
                 return new JoinedJob(context, session, job).run(words, options, submitter);
             }
             beyond.forEach(name -> options.refuse(name, "one command, because this job has no steps"));
+            if (options.has("label")) {
+                submitter.warn("--label is ignored, because the command is no step; --export=ALL makes it one");
+            }
             ExecStart task = RemoteCommand.task(
                     job.getTenant(), job.getUid(), options.get("nodelist").orElse(""));
             List<String> command = oneCommand(StepProtocol.CONTAINER_PROGRAM + " srun", options, submitter);

@@ -39,7 +39,7 @@ public final class SlurmErrors {
             return refused;
         }
         return CliException.refused(ErrorCodes.shortName(refused.code()) + ": "
-                        + refused.detail().getMessage())
+                        + refused.detail().getMessage().replaceFirst("[,;] or --allow-future[^)]*", ""))
                 .inSlurm(failedSubmission(command) + cause(options, group, cluster));
     }
 
