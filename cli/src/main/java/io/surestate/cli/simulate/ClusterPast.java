@@ -120,8 +120,9 @@ final class ClusterPast {
 
     private Recording recording(LedgerTrace trace) {
         return trace.recording(nowMillis)
-                .orElseThrow(() -> CliException.refused("NOT_FOUND: no job has started since "
-                        + Instant.ofEpochMilli(fromMillis) + " (expected: a longer --replay)"));
+                .orElseThrow(() ->
+                        CliException.refused("NOT_FOUND: no job has started since " + Instant.ofEpochMilli(fromMillis)
+                                + " (expected: a longer --replay, or a --history with such jobs)"));
     }
 
     List<String> caveats() {

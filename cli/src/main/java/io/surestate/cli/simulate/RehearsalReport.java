@@ -63,7 +63,11 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
     }
 
     private String error() {
-        double recorded = rehearsal.effects().get(0).today().recorded().meanWait();
+        Comparison all = rehearsal.effects().get(0).today();
+        if (all.notRun() == all.jobs()) {
+            return "the present rules run none of the recorded jobs, so the replay's error is unknown";
+        }
+        double recorded = all.recorded().meanWait();
         double error = rehearsal.errorSeconds();
         String note = "the recorded mean wait is " + ReplayText.time(recorded)
                 + ", and the replay of the present rules is off by ";

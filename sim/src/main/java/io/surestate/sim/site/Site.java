@@ -17,6 +17,7 @@ import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.InvalidResourceException;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -80,6 +81,7 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> ou
         if (more < 0) {
             List<Node> alike = nodes.stream()
                     .filter(node -> kind(node).equals(kind(model)))
+                    .sorted(Comparator.comparing(model::equals))
                     .toList();
             if (alike.size() < -more) {
                 throw refusal(Names.message("nodes like " + name, Integer.toString(more), "at least -" + alike.size()));

@@ -24,7 +24,6 @@ import io.surestate.slurm.batch.ExportedEnvironment;
 import io.surestate.slurm.batch.MultiProgram;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.batch.SbatchOptions;
-import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.step.ExitGuard;
 import io.surestate.slurm.step.Immediate;
@@ -180,14 +179,11 @@ final class Srun extends SlurmCommand {
                     .orElseThrow(() ->
                             cluster.unknownJob(id).inSlurm("Unable to confirm allocation for job " + Names.shown(id)))
                     .getJob();
-            if (SlurmState.of(job).isFinal()) {
-                throw CliException.refused("ILLEGAL_STATE: it is " + SlurmState.of(job))
-                        .inSlurm("Slurm job " + Names.shown(id) + " has expired");
-            }
+            JoinedJob.requireRunning(job, id);
             List<String> beyond = beyondOneCommand(options);
             boolean step = !beyond.isEmpty()
-                    || options.has("export")
-                    || options.has("ntasks-per-node")
+                    || Stream.of("export", "ntasks-per-node", "exclude", "relative", "het-group")
+                            .anyMatch(options::has)
                     || options.hosts("nodelist").size() > 1
                     || options.components().size() > 1
                     || cluster.mode().joinsJobsWithStep();
@@ -195,8 +191,11 @@ final class Srun extends SlurmCommand {
                 return new JoinedJob(context, session, job).run(words, options, submitter);
             }
             beyond.forEach(name -> options.refuse(name, "one command, because this job has no steps"));
-            if (options.has("label")) {
-                submitter.warn("--label is ignored, because the command is no step; --export=ALL makes it one");
+            Stream.of("label", "cpus-per-task", "gres", "gpus", "gpus-per-task", "gpus-per-node", "time")
+                    .filter(options::has)
+                    .forEach(name -> submitter.warn("--" + name + " is ignored, because the command is no step"));
+            if (options.has("test-only")) {
+                return ExitCode.DONE;
             }
             ExecStart task = RemoteCommand.task(
                     job.getTenant(), job.getUid(), options.get("nodelist").orElse(""));

@@ -1,16 +1,20 @@
 package io.surestate.slurm.submit;
 
 import io.surestate.api.BatchSupervisor;
+import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Job;
 import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.exec.RemoteCommand;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.CallerLimits;
 import io.surestate.slurm.batch.ExportedEnvironment;
 import io.surestate.slurm.batch.SbatchJob;
+import io.surestate.slurm.job.JobSelection;
+import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.options.SlurmOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,6 +41,22 @@ public final class JoinedJob {
     /** Returns whether the job has steps, which those of {@code ssctl job run} and those in one container have not. */
     public static boolean hasSteps(Job job) {
         return BatchSupervisor.runs(job.getSpec().getGroups(0));
+    }
+
+    /** Throws in Slurm's words unless the job, which the caller has named by this id, has tasks to run a command in. */
+    public static void requireRunning(Job job, String id) {
+        SlurmState state = SlurmState.of(job);
+        if (JobSelection.isArray(job)) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: " + Names.message("job", id, "an element of this array that runs"));
+        }
+        if (state.isFinal() || state == SlurmState.PENDING) {
+            throw CliException.refused("ILLEGAL_STATE: job " + Names.shown(id) + " is " + state)
+                    .inSlurm(
+                            state.isFinal()
+                                    ? "Slurm job " + Names.shown(id) + " has expired"
+                                    : "Job is pending execution");
+        }
     }
 
     /** Returns the exit code of an srun with these arguments. */

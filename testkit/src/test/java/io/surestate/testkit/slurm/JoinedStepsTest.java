@@ -33,6 +33,15 @@ class JoinedStepsTest extends TwoNodeSlurm {
     }
 
     @Test
+    void oneCommandFollowsWhatChoosesItsNodeAndRunsNothingAsATest() throws Exception {
+        assertThat(run(JOB + """
+                srun --jobid=$id -n1 -x n1 printenv SURESTATE_NODE </dev/null
+                srun --jobid=$id --test-only echo ran </dev/null
+                srun --jobid=$(sbatch --parsable -H --wrap true) true 2>&1 </dev/null | cut -d: -f3
+                """)).containsExactly("n2", " Job is pending execution");
+    }
+
+    @Test
     void aProgramInTheJobMayUnsetSlurmsVariables() throws Exception {
         UserShell.script(project.resolve("inner"), """
                 id=$SLURM_JOB_ID

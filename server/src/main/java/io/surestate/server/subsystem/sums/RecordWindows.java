@@ -42,8 +42,7 @@ public final class RecordWindows {
 
     /** Returns the time with which new sums begin. */
     public static long firstMillis(StateView view, long nowMillis) {
-        return (Math.max(
-                view.history().records().firstMillis(nowMillis), nowMillis - AllocationUsages.HELD_MILLIS_MAX));
+        return Math.max(view.history().records().firstMillis(nowMillis), nowMillis - AllocationUsages.HELD_MILLIS_MAX);
     }
 
     public static boolean hasCapacityChangedSince(StateView view, long millis) {
