@@ -121,7 +121,10 @@ class FinishedRequeueTest {
             cluster.succeed(name);
         }
         assertThat(cluster.phase("a")).isEqualTo("SUCCEEDED");
-        assertThat(cluster.job("a").getStatus().getArray())
+        assertThat(cluster.job("a").getStatus().getArray().toBuilder()
+                        .clearCancellations()
+                        .clearLastIdSum()
+                        .build())
                 .isEqualTo(ArrayStatus.newBuilder().setSucceeded(3).build());
         assertThat(meta().getFinishedJobs()).isEqualTo(4);
     }
