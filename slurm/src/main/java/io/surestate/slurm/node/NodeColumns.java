@@ -166,10 +166,12 @@ public final class NodeColumns {
         add("Y Cores CoresPerSocket", "CORES", NodeColumns::coresPerSocket);
         add("Z Threads ThreadsPerCore", "THREADS", entry -> 1);
         add("z SocketCoreThread", "S:C:T", entry -> sockets(entry) + ":" + coresPerSocket(entry) + ":1");
-        add(
+        columns.add(
                 "d Disk TmpDisk",
                 "TMP_DISK",
-                entry -> TemporaryDisk.largestBytes(entry.node().getSpec()) / Values.MEBIBYTE);
+                row -> row.facts().mode().reservesTemporaryDisk()
+                        ? TemporaryDisk.largestBytes(row.first().node().getSpec()) / Values.MEBIBYTE
+                        : 0);
         add("w Weight", "WEIGHT", entry -> 1);
         add(
                 "NodeHostName",
