@@ -173,11 +173,6 @@ public enum SlurmMode {
         return this == STRICT;
     }
 
-    /** The cluster's name is its {@code clusterId}. */
-    public boolean namesClusterById() {
-        return this == STRICT;
-    }
-
     /** GPUs have the forms of Slurm 24.11, such as {@code gres/gpu:2} in a request and {@code gpu:h100:3} on a node, and so have lists of TRES. */
     public boolean printsGresAsSlurm() {
         return this == STRICT;

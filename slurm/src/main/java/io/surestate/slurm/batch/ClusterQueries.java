@@ -55,6 +55,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private final Session session;
     private final Caller caller;
+    private final Map<String, String> environment;
     private final JobLookup jobs;
     private final LongSupplier wallMillis;
 
@@ -74,6 +75,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     public ClusterQueries(Session session, CliContext context) {
         this.session = session;
         this.caller = context.caller();
+        this.environment = context.environment();
         this.wallMillis = context.time()::millis;
         this.jobs = new JobLookup(session);
         jobs.includeVariables(JobFilters.LISTED_VARIABLES);
@@ -201,7 +203,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     @Override
     public String clusterName() {
-        return ClusterName.of(meta());
+        return ClusterName.of(meta(), environment);
     }
 
     /** Returns whether the cluster or a node has this consumable resource. */

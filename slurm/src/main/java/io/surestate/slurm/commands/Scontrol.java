@@ -260,7 +260,7 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
-        NodeFacts facts = new NodeFacts(session);
+        NodeFacts facts = new NodeFacts(session, context.environment());
         if (options.has("json")) {
             Columns<NodeRow> columns = NodeColumns.create(times());
             SlurmJson.print(
@@ -316,7 +316,7 @@ final class Scontrol extends SlurmCommand {
         if (options.has("json")) {
             SlurmJson.print(
                     "scontrol",
-                    ClusterName.of(status.getMeta()),
+                    ClusterName.of(status.getMeta(), context.environment()),
                     "licenses",
                     licenses.stream().map(License::json),
                     context.out());
@@ -348,7 +348,7 @@ final class Scontrol extends SlurmCommand {
     private void showConfig(Session session) {
         context.out()
                 .println("Configuration data as of " + times().at(context.time().millis(), ""));
-        SlurmConfig.of(session.status().getMeta())
+        SlurmConfig.of(session.status().getMeta(), context.environment())
                 .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }
 
@@ -362,7 +362,12 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void printJson(Session session, String key, Stream<SlurmJson> records) {
-        SlurmJson.print("scontrol", ClusterName.of(session.status().getMeta()), key, records, context.out());
+        SlurmJson.print(
+                "scontrol",
+                ClusterName.of(session.status().getMeta(), context.environment()),
+                key,
+                records,
+                context.out());
     }
 
     private void print(Stream<String> lines, SlurmOptions options) {

@@ -76,7 +76,7 @@ final class Sinfo extends SlurmCommand {
                 return;
             }
             List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
-            NodeFacts facts = new NodeFacts(session);
+            NodeFacts facts = new NodeFacts(session, context.environment());
             Partitions partitions = facts.partitions();
             RowFormat<NodeRow> format = given.orElseGet(() -> new RowFormat<>(
                     columns, options, defaultFormat(options, all, partitions, listing.hasLongFormatOfSlurm(session))));

@@ -7,6 +7,7 @@ import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,10 +19,10 @@ public final class SlurmConfig {
 
     private SlurmConfig() {}
 
-    public static SortedMap<String, Object> of(ClusterMeta meta) {
+    public static SortedMap<String, Object> of(ClusterMeta meta, Map<String, String> environment) {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
-        keys.put("ClusterName", ClusterName.of(meta));
+        keys.put("ClusterName", ClusterName.of(meta, environment));
         keys.put(
                 "DependencyParameters",
                 SlurmMode.of(meta).keepsUnsatisfiableJobPending() ? "(null)" : "kill_invalid_depend");

@@ -19,11 +19,13 @@ import java.util.function.Supplier;
 /** Holds what the fields of nodes need beyond the nodes. It asks the servers only for what a field uses. Not thread-safe. */
 public final class NodeFacts {
 
+    private final Map<String, String> environment;
     private final Partitions partitions;
     private final Supplier<ClusterMeta> meta;
     private final Supplier<Map<String, HostReading>> readings;
 
-    public NodeFacts(Session session) {
+    public NodeFacts(Session session, Map<String, String> environment) {
+        this.environment = environment;
         partitions = Partitions.of(session);
         meta = Suppliers.memoize(() -> session.status().getMeta());
         readings = Suppliers.memoize(() -> readings(session));
@@ -47,7 +49,7 @@ public final class NodeFacts {
     }
 
     public String clusterName() {
-        return ClusterName.of(meta.get());
+        return ClusterName.of(meta.get(), environment);
     }
 
     SlurmMode mode() {

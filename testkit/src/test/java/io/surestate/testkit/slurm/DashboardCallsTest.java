@@ -32,7 +32,9 @@ class DashboardCallsTest extends TwoNodeSlurm {
                 names() { echo $(sinfo -V | cut -d' ' -f1) $(sacct -nPX -j $id -o Cluster) $(sinfo -h -o %V); }
                 names
                 admin ssctl cluster queue --strict-slurm true >&2
-                names | sed "s/ $(scontrol show config | awk '/^ClusterName/ && $3 != "surestate" {print $3}')/ own/g"
+                names
+                export SLURM_CLUSTER_NAME=$(ssctl status -o json | grep -m1 '"clusterId"' | cut -d'"' -f4)
+                names | sed "s/ $SLURM_CLUSTER_NAME/ own/g"
                 """))
                 .containsExactly(
                         "Jobs submitted: 5,Jobs started: 3,Jobs completed: 2,Jobs canceled: 1,Jobs failed: 0,Jobs pending: 1,Jobs running: 1",
@@ -45,6 +47,7 @@ class DashboardCallsTest extends TwoNodeSlurm {
                         "touch began; sleep 600",
                         "9999999999|Unknown",
                         "ssctl surestate surestate",
+                        "slurm surestate surestate",
                         "slurm own own");
         assertThat(run("""
                 counted() { sdiag | awk -v name=$1: '$2 == name {print $3}'; }
