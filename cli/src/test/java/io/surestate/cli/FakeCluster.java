@@ -17,6 +17,7 @@ import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.CommitPlanRequest;
 import io.surestate.api.v1.CommitPlanResponse;
+import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ConfirmHoldRequest;
 import io.surestate.api.v1.ConfirmHoldResponse;
 import io.surestate.api.v1.CordonNodeRequest;
@@ -61,6 +62,8 @@ import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.ListRefusedAgentsRequest;
 import io.surestate.api.v1.ListRefusedAgentsResponse;
+import io.surestate.api.v1.ListResourcesRequest;
+import io.surestate.api.v1.ListResourcesResponse;
 import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.ListTelemetryRequest;
@@ -154,6 +157,7 @@ public final class FakeCluster implements AutoCloseable {
                     .addService(new FakeJobs())
                     .addService(new FakeAccounting())
                     .addService(new FakeForecasts())
+                    .addService(new FakeConfiguration())
                     .addService(new FakeNodes())
                     .addService(new FakeServers())
                     .addService(new FakeLedger())
@@ -218,6 +222,17 @@ public final class FakeCluster implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
+    }
+
+    private final class FakeConfiguration extends ConfigurationGrpc.ConfigurationImplBase {
+        @Override
+        public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesResponse> caller) {
+            if (replies.containsKey(ListResourcesRequest.class)) {
+                scripted(request, caller, ListResourcesResponse.getDefaultInstance());
+            } else {
+                super.listResources(request, caller);
+            }
+        }
     }
 
     private final class FakeForecasts extends ForecastsGrpc.ForecastsImplBase {

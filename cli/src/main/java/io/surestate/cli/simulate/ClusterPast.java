@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads what a replay needs of a cluster's recent past. The long reads are stale, so they need no leader. Not thread-safe. */
+/** Reads what a replay needs of a cluster's recent past. The long reads are stale, and go to a follower. Not thread-safe. */
 final class ClusterPast {
 
     private static final ReadOptions STALE =
@@ -50,6 +50,7 @@ final class ClusterPast {
     private final List<String> caveats = new ArrayList<>();
 
     ClusterPast(Session session, Duration period) {
+        session.preferFollower();
         GetStatusResponse status = session.status();
         this.session = session;
         this.meta = status.getMeta();
@@ -67,7 +68,6 @@ final class ClusterPast {
         if (changes.getCapacityChangesCut()) {
             caveats.add("the nodes changed too often, so the earliest outages are missing");
         }
-        CapacityTrace capacity = new CapacityTrace(changes.getCapacityChangesList(), fromMillis);
         List<Node> nodes = NodeLists.all(session).stream()
                 .map(NodeLists.Entry::node)
                 .filter(node -> node.getStatus().getState() != NodeState.NODE_STATE_PLANNED)
@@ -78,27 +78,18 @@ final class ClusterPast {
                                 .addAllKinds(Site.kinds())
                                 .build())
                 .getResourcesList();
-        return new Site(nodes, rules, capacity.outages(nodes), true).with(capacity.pastReservations());
+        return new CapacityTrace(changes.getCapacityChangesList(), fromMillis).site(nodes, rules);
     }
 
     Recording jobs() {
-        long purged = meta.getHistoryMarks().getPurgedMillis();
-        if (purged > fromMillis) {
-            caveats.add("the history is complete only from " + Instant.ofEpochMilli(purged)
-                    + ", so the replay starts there");
-        }
-        LedgerTrace trace = new LedgerTrace(Math.max(fromMillis, purged));
-        ListJobsRequest request = ListJobsRequest.newBuilder()
-                .setRead(STALE)
-                .setSummary(true)
-                .setIncludeFinished(true)
-                .setFilter(JobFilter.newBuilder().setStartMillis(fromMillis))
-                .build();
+        LedgerTrace trace = new LedgerTrace(fromMillis);
+        ListJobsRequest request =
+                listing(JobFilter.newBuilder().setStartMillis(Math.max(1, fromMillis - LedgerTrace.LEARNED_MILLIS)));
         for (ListJobsResponse page : new JobPages(session, request)) {
             page.getJobsList().forEach(trace::add);
             session.forgetReplies();
         }
-        return recording(trace);
+        return recording(trace, meta.getHistoryMarks().getPurgedMillis(), nowMillis);
     }
 
     Recording jobsIn(Path export) {
@@ -114,14 +105,43 @@ final class ClusterPast {
                     }
                 }
             }
-            return recording(trace);
+            // The export may be days old, so its jobs did not run until now.
+            return recording(trace, lacksJobsBefore(trace.firstEndMillis()) ? trace.firstEndMillis() : 0, 0);
         });
     }
 
-    private Recording recording(LedgerTrace trace) {
-        return trace.recording(nowMillis)
-                .orElseThrow(() ->
-                        CliException.refused("NOT_FOUND: no job has started since " + Instant.ofEpochMilli(fromMillis)
+    /** Returns whether jobs may have ended within the window before this time, as after a purge or with {@code export --since}. */
+    private boolean lacksJobsBefore(long timeMillis) {
+        if (timeMillis <= fromMillis || timeMillis == Long.MAX_VALUE) {
+            return false;
+        }
+        ListJobsRequest oldest =
+                listing(JobFilter.newBuilder().setStartMillis(fromMillis).setEndMillis(timeMillis));
+        return meta.getHistoryMarks().getPurgedMillis() > fromMillis
+                || new JobPages(session, oldest)
+                        .jobs()
+                        .map(job -> job.getStatus().getFinishedMillis())
+                        .anyMatch(end -> end >= fromMillis && end < timeMillis);
+    }
+
+    private static ListJobsRequest listing(JobFilter.Builder filter) {
+        return ListJobsRequest.newBuilder()
+                .setRead(STALE)
+                .setSummary(true)
+                .setIncludeFinished(true)
+                .setFilter(filter)
+                .build();
+    }
+
+    private Recording recording(LedgerTrace trace, long completeFromMillis, long endMillis) {
+        if (completeFromMillis > fromMillis) {
+            caveats.add("the history is complete only from " + Instant.ofEpochMilli(completeFromMillis)
+                    + ", so the replay starts there");
+        }
+        long start = Math.max(fromMillis, completeFromMillis);
+        return trace.recording(start, endMillis)
+                .orElseThrow(
+                        () -> CliException.refused("NOT_FOUND: no job has started since " + Instant.ofEpochMilli(start)
                                 + " (expected: a longer --replay, or a --history with such jobs)"));
     }
 

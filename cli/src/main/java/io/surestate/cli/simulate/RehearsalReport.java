@@ -127,6 +127,11 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
         json.writeNumberField("errorSeconds", rehearsal.errorSeconds());
         json.writeStringField(
                 "losesMost", loser().map(effect -> effect.today().name()).orElse(""));
+        json.writeArrayFieldStart("caveats");
+        for (String caveat : caveats) {
+            json.writeString(caveat);
+        }
+        json.writeEndArray();
         json.writeArrayFieldStart("effects");
         for (Rehearsal.Effect effect : rehearsal.effects()) {
             json.writeStartObject();

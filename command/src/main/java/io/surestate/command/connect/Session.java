@@ -7,10 +7,13 @@ import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.PageInfo;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.Server;
+import io.surestate.api.v1.ServerRole;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.client.AnswerStream;
@@ -20,6 +23,7 @@ import io.surestate.client.RequestIds;
 import io.surestate.client.ResumingWatch;
 import io.surestate.command.Caller;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
@@ -211,6 +215,14 @@ public final class Session implements AutoCloseable {
                 .setRead(ReadOptions.newBuilder().setStale(true))
                 .build();
         return call(ClusterGrpc.getGetStatusMethod(), stale);
+    }
+
+    /** Sends the next calls to the follower that has applied most, if there is one. If it is slow or gone, they fail over as usual. */
+    public void preferFollower() {
+        call(ClusterGrpc.getListServersMethod(), ListServersRequest.getDefaultInstance()).getServersList().stream()
+                .filter(server -> server.getRole() == ServerRole.SERVER_ROLE_FOLLOWER)
+                .max(Comparator.comparingLong(Server::getAppliedRevision))
+                .ifPresent(follower -> client.endpoints().hint(follower.getClientAddress()));
     }
 
     @Override

@@ -275,8 +275,12 @@ public final class ClusterQueue {
         long timed = Math.min(Math.min(wakeAt, preallocator.dueAt()), Math.min(calendarChangeAt, refreshAt));
         long offset = tracker.state().meta().getWallOffsetMillis();
         return Math.min(
-                Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
-                preemptionDue ? nextPreemptionAt : Long.MAX_VALUE);
+                Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()), nextPreemptionMillis());
+    }
+
+    /** Returns when a preemption that had to wait for its turn is tried, or {@link Long#MAX_VALUE}. */
+    public long nextPreemptionMillis() {
+        return preemptionDue ? nextPreemptionAt : Long.MAX_VALUE;
     }
 
     /** Returns the timestamp at which an advance reservation next begins or ends, or {@link Long#MAX_VALUE}. */

@@ -6,12 +6,11 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeCapacity;
 import io.surestate.api.v1.NodeState;
-import io.surestate.api.v1.Recurrence;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -21,42 +20,37 @@ import java.util.TreeMap;
  */
 public record CapacityTrace(List<CapacityChange> changes, long fromMillis) {
 
-    /** Returns the outages in the order of time. A node that has not changed has been as it is now. */
-    public List<Site.Outage> outages(List<Node> nodes) {
-        Map<String, Boolean> downAtFirst = new TreeMap<>();
-        nodes.forEach(node -> downAtFirst.put(
+    /** Returns the site that has these nodes and rules now. What has not changed has been as it is now. */
+    public Site site(List<Node> nodes, List<ConfigResource> rules) {
+        Map<String, Boolean> down = new TreeMap<>();
+        nodes.forEach(node -> down.put(
                 node.getName(),
                 node.getStatus().getState() != NodeState.NODE_STATE_READY
                         || node.getStatus().hasCordon()));
-        Deque<Site.Outage> outages = new ArrayDeque<>();
+        Map<String, Optional<AdvanceReservation>> reserved = new TreeMap<>();
+        rules.stream()
+                .filter(ConfigResource::hasReservation)
+                .forEach(rule -> reserved.put(rule.getReservation().getName(), Optional.of(rule.getReservation())));
+        Deque<SiteChange> past = new ArrayDeque<>();
         for (CapacityChange change : changes) {
+            String name = change.getReserved();
             if (!change.getNode().isEmpty()) {
-                outages.addFirst(new Site.Outage(change.getTimeMillis(), change.getNode(), isDown(change.getAfter())));
-                downAtFirst.put(change.getNode(), isDown(change.getBefore()));
+                past.addFirst(
+                        new SiteChange.Outage(change.getTimeMillis(), change.getNode(), isDown(change.getAfter())));
+                down.put(change.getNode(), isDown(change.getBefore()));
+            } else if (!name.isEmpty()) {
+                past.addFirst(new SiteChange.Reservation(
+                        change.getTimeMillis(), name, reserved.getOrDefault(name, Optional.empty())));
+                reserved.put(name, change.hasReservation() ? Optional.of(change.getReservation()) : Optional.empty());
             }
         }
-        downAtFirst.forEach((name, down) -> outages.addFirst(new Site.Outage(fromMillis, name, down)));
-        return List.copyOf(outages);
+        down.forEach((name, begins) -> past.addFirst(new SiteChange.Outage(fromMillis, name, begins)));
+        reserved.forEach((name, first) -> past.addFirst(new SiteChange.Reservation(fromMillis, name, first)));
+        return new Site(
+                nodes, rules.stream().filter(rule -> !rule.hasReservation()).toList(), List.copyOf(past), true);
     }
 
     private static boolean isDown(NodeCapacity capacity) {
         return capacity.getUsableCpuMilli() == 0 && capacity.getUsableMilli() == 0;
-    }
-
-    /** Returns the single reservations that had begun before they were replaced or deleted, each under a new name. */
-    public List<ConfigResource> pastReservations() {
-        List<ConfigResource> past = new ArrayList<>();
-        for (CapacityChange change : changes) {
-            AdvanceReservation was = change.getReservation();
-            long lasted = Math.min(was.getDurationMillis(), change.getTimeMillis() - was.getStartMillis());
-            if (lasted > 0 && was.getRepeat() == Recurrence.RECURRENCE_UNSPECIFIED) {
-                past.add(ConfigResource.newBuilder()
-                        .setReservation(was.toBuilder()
-                                .setName("past-" + past.size())
-                                .setDurationMillis(Math.max(1_000, lasted)))
-                        .build());
-            }
-        }
-        return past;
     }
 }

@@ -1,6 +1,10 @@
 package io.surestate.sim.site;
 
+import io.surestate.api.Dependency;
+import io.surestate.api.DependencyKind;
+import io.surestate.api.ElementName;
 import io.surestate.api.JobClasses;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Job;
@@ -9,42 +13,62 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.learning.JobKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /** Collects the jobs of Surestate's own history for a replay. Not thread-safe. */
 public final class LedgerTrace {
+
+    /** The queue learns run times and usage from the jobs of this time before the window. It is three default half-lives. */
+    public static final long LEARNED_MILLIS = 3 * SchedulingLimits.HALF_LIFE_MILLIS_DEFAULT;
 
     private record Times(long start, long end) {}
 
     private final Map<String, RecordedJob> byUid = new TreeMap<>();
     private final Map<String, Times> times = new HashMap<>();
     private final Map<String, Dependencies> dependencies = new HashMap<>();
+
+    /** Holds when the last attempt of each job that was preempted began. */
+    private final Map<String, Long> restarts = new HashMap<>();
+
     private final Map<RecordedJob.Owner, RecordedJob.Owner> owners = new HashMap<>();
     private final Map<RecordedJob.Request, RecordedJob.Request> requests = new HashMap<>();
-    private final long fromMillis;
+    private final long earliestMillis;
+    private long firstEndMillis = Long.MAX_VALUE;
     private long lastMillis;
 
+    /** Creates a trace for a window that starts at this time or later. */
     public LedgerTrace(long fromMillis) {
-        this.fromMillis = fromMillis;
+        this.earliestMillis = fromMillis - LEARNED_MILLIS;
     }
 
-    /** Takes a job, unless it ended before the window, is an array, or never stopped waiting for something else than resources. */
+    /** Takes a job, unless it ended long before the window, is an array, or never stopped waiting for something else than resources. */
     public void add(Job job) {
         JobStatus status = job.getStatus();
         boolean once = status.getAttempt() <= 1 || status.getStartedMillis() == 0;
         long start = once && status.getAllocatedMillis() != 0 ? status.getAllocatedMillis() : status.getStartedMillis();
         long end = status.getFinishedMillis();
         times.put(job.getUid(), new Times(start, end));
-        lastMillis = Math.max(lastMillis, Math.max(job.getCreatedMillis(), Math.max(start, end)));
+        if (job.hasElement()) {
+            times.put(
+                    new ElementName(
+                                    job.getElement().getArrayUid(),
+                                    job.getElement().getIndex())
+                            .toString(),
+                    new Times(start, end));
+        }
+        firstEndMillis = end == 0 ? firstEndMillis : Math.min(firstEndMillis, end);
+        lastMillis = Math.max(
+                lastMillis,
+                Math.max(job.getCreatedMillis(), Math.max(status.getAllocatedMillis(), Math.max(start, end))));
         boolean gated =
                 job.getSpec().getHeld() || status.getWaitingFor().getSerializedSize() > 0 || status.getDeferred();
-        if ((end != 0 && end < fromMillis)
+        if ((end != 0 && end < earliestMillis)
                 || status.hasArray()
                 || job.getSpec().getGroupsCount() == 0
                 || (start == 0 && gated)) {
@@ -52,7 +76,10 @@ public final class LedgerTrace {
         }
         long eligible = Math.max(job.getCreatedMillis(), job.getSpec().getNotBeforeMillis());
         // The replay repeats a preemption by itself, but not a failure.
-        long run = end - (status.getPreemptions() > 0 ? status.getAllocatedMillis() : start);
+        long lastStart = status.getPreemptions() > 0 ? Math.max(start, status.getAllocatedMillis()) : start;
+        if (lastStart != start) {
+            restarts.put(job.getUid(), lastStart);
+        }
         byUid.put(
                 job.getUid(),
                 new RecordedJob(
@@ -61,42 +88,56 @@ public final class LedgerTrace {
                         // A job that was changed may have been held, and its record does not tell until when.
                         start != 0 && wasChanged(job) ? start : eligible,
                         start,
-                        end == 0 ? Recording.UNFINISHED : Math.max(0, run),
+                        end == 0 || start == 0 ? Recording.UNFINISHED : Math.max(0, end - lastStart),
                         start == 0 ? end : 0,
-                        requests.computeIfAbsent(request(job.getSpec()), first -> first)));
+                        requests.computeIfAbsent(request(job), first -> first)));
         if (job.getSpec().hasDependencies()) {
             dependencies.put(job.getUid(), job.getSpec().getDependencies());
         }
     }
 
-    /** Returns nothing if no job started within the window. */
-    public Optional<Recording> recording(long nowMillis) {
-        List<RecordedJob> jobs = byUid.entrySet().stream()
-                .map(entry -> afterDependencies(
-                        entry.getValue(), dependencies.getOrDefault(entry.getKey(), Dependencies.getDefaultInstance())))
-                .toList();
+    /** Returns when the first of the jobs ended, or {@link Long#MAX_VALUE} if none has. */
+    public long firstEndMillis() {
+        return firstEndMillis;
+    }
+
+    /**
+     * Returns nothing if no job started within the window.
+     *
+     * @param nowMillis is when the jobs were read, or 0 if that is unknown
+     */
+    public Optional<Recording> recording(long fromMillis, long nowMillis) {
         long end = Math.max(fromMillis + 1, Math.max(lastMillis, nowMillis));
+        List<RecordedJob> jobs = byUid.entrySet().stream()
+                .map(entry -> inWindow(entry.getKey(), entry.getValue(), fromMillis, end))
+                .filter(job -> job.withdrawn() == 0 || job.withdrawn() > Math.max(fromMillis, job.eligible()))
+                .toList();
         return Optional.of(new Recording(Recording.completed(jobs, end), fromMillis, end))
                 .filter(recording -> jobs.stream().anyMatch(recording::counts));
     }
 
-    private RecordedJob afterDependencies(RecordedJob job, Dependencies on) {
-        Times unknown = new Times(0, 0);
-        long satisfied = LongStream.concat(
-                        on.getAfterList().stream()
-                                .mapToLong(
-                                        uid -> times.getOrDefault(uid, unknown).start()),
-                        Stream.of(
-                                        on.getAfterOkList(),
-                                        on.getAfterAnyList(),
-                                        on.getAfterNotOkList(),
-                                        on.getAfterCorrespondingList())
-                                .flatMap(List::stream)
-                                .mapToLong(
-                                        uid -> times.getOrDefault(uid, unknown).end()))
-                .reduce(job.eligible(), Math::max);
+    /** A job that first started before the window runs at its start if its last attempt had begun, and else only competes. */
+    private RecordedJob inWindow(String uid, RecordedJob job, long fromMillis, long endMillis) {
+        long lastStart = restarts.getOrDefault(uid, job.start());
+        long run = job.started() && job.run() == Recording.UNFINISHED ? endMillis - lastStart : job.run();
+        long start = job.start() >= fromMillis ? job.start() : lastStart < fromMillis ? lastStart : 0;
+        long satisfied =
+                Math.max(job.eligible(), satisfied(dependencies.getOrDefault(uid, Dependencies.getDefaultInstance())));
         long eligible = job.started() ? Math.min(job.start(), satisfied) : satisfied;
-        return new RecordedJob(job.id(), job.owner(), eligible, job.start(), job.run(), job.withdrawn(), job.request());
+        return new RecordedJob(job.id(), job.owner(), eligible, start, run, job.withdrawn(), job.request());
+    }
+
+    /** Returns when the dependencies were met, as far as the trace has those jobs. */
+    private long satisfied(Dependencies on) {
+        LongStream met = Dependency.listOf(on).stream()
+                .mapToLong(one -> {
+                    Times other = times.getOrDefault(one.job(), new Times(0, 0));
+                    return one.kind() == DependencyKind.AFTER && other.start() != 0
+                            ? other.start() + one.delayMinutes() * 60_000L
+                            : other.end();
+                })
+                .filter(time -> time != 0);
+        return (on.getAny() ? met.min() : met.max()).orElse(0);
     }
 
     /** A cancellation and a requeue count as a generation too. */
@@ -115,7 +156,8 @@ public final class LedgerTrace {
     }
 
     /** Only what admission and placement read is kept. */
-    private static RecordedJob.Request request(JobSpec given) {
+    private static RecordedJob.Request request(Job job) {
+        JobSpec given = job.getSpec();
         JobSpec.Builder spec = JobSpec.newBuilder()
                 .setType(given.getType())
                 .setPriority(given.getPriority())
@@ -136,6 +178,14 @@ public final class LedgerTrace {
                             .sum();
             spec.addGroups(placed(JobClasses.asStated(group.toBuilder()).build()));
         }
+        // The queue predicts run times by kind. A summary has no arguments, so they count for nothing in an export
+        // either.
+        JobSpec named = spec.clone()
+                .addAllLabels(given.getLabelsList())
+                .addAllAnnotations(given.getAnnotationsList())
+                .build();
+        long kind = JobKind.of(Job.newBuilder().setSpec(named).build()).fingerprint();
+        spec.addLabelsBuilder().setKey(JobKind.LABEL).setValue(Long.toHexString(kind));
         return new RecordedJob.Request(
                 given.getTimeLimitMillis(),
                 given.getGroups(0).getCount(),

@@ -1,6 +1,7 @@
 package io.surestate.sim.site;
 
 import io.surestate.api.v1.JobSpec;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -23,7 +24,24 @@ public record RecordedJob(
      * @param timeLimit is 0 for none, or for that of its partition
      * @param spec is what Surestate's ledger knows beyond the amounts
      */
-    public record Request(long timeLimit, int nodes, long cpus, long memoryBytes, long gpus, Optional<JobSpec> spec) {}
+    public record Request(long timeLimit, int nodes, long cpus, long memoryBytes, long gpus, Optional<JobSpec> spec) {
+
+        /** Those that need certain nodes go first, and then the largest, since the others fit into what they leave. */
+        static final Comparator<Request> HARDEST_FIRST = Comparator.comparing(Request::isSelective)
+                .thenComparingLong(Request::gpus)
+                .thenComparingLong(Request::cpus)
+                .reversed();
+
+        private boolean isSelective() {
+            return spec.stream()
+                    .flatMap(given -> given.getGroupsList().stream())
+                    .anyMatch(group -> group.getNodeSelectorCount() > 0
+                            || group.getResources().getDevicesList().stream()
+                                    .anyMatch(device -> !device.getModel().isEmpty()
+                                            || device.getModelsCount() > 0
+                                            || !device.getDeviceClass().isEmpty()));
+        }
+    }
 
     public boolean started() {
         return start != 0;

@@ -34,7 +34,7 @@ public record Recording(List<RecordedJob> jobs, long fromMillis, long toMillis) 
                 .orElse(0);
         return jobs.stream()
                 .map(job -> {
-                    if (!job.started()) {
+                    if (!job.started() && job.run() <= 0) {
                         return job.running(
                                 job.request().timeLimit() > 0
                                         ? Math.min(job.request().timeLimit(), mean)

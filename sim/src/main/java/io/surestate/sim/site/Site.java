@@ -10,8 +10,11 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
+import io.surestate.log.v1.CordonNode;
+import io.surestate.log.v1.DeleteReservation;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.InvalidResourceException;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -32,9 +36,10 @@ import java.util.stream.Stream;
  * Describes the cluster of a replay.
  *
  * @param rules may have objects of any kind, of which those that decide admission and placement count
+ * @param changes are in the order of time
  * @param countsMemory is false if memory was not allocated, so that the recorded amounts mean nothing
  */
-public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> outages, boolean countsMemory) {
+public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange> changes, boolean countsMemory) {
 
     private static final Set<ConfigResource.KindCase> REPLAYED = EnumSet.of(
             ConfigResource.KindCase.TENANT,
@@ -45,9 +50,6 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> ou
             ConfigResource.KindCase.UNITS,
             ConfigResource.KindCase.CONSUMABLE,
             ConfigResource.KindCase.RULES);
-
-    /** Says that from this time on a node took no new jobs, or took them again. */
-    public record Outage(long timeMillis, String node, boolean begins) {}
 
     /** Returns the names of the kinds of objects that a replay follows. */
     public static List<String> kinds() {
@@ -61,11 +63,16 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> ou
         return countsMemory && nodes.stream().allMatch(node -> node.getSpec().getMemoryBytes() > 0);
     }
 
-    /** Returns this site with these objects, each in place of the one with its name. */
+    /** Returns this site with these objects, each in place of the one with its name for the whole time. */
     public Site with(List<ConfigResource> objects) {
         Map<String, ConfigResource> byPath = new LinkedHashMap<>();
         Stream.concat(rules.stream(), objects.stream()).forEach(one -> byPath.put(ConfigResources.path(one), one));
-        return new Site(nodes, List.copyOf(byPath.values()), outages, countsMemory);
+        Set<String> replaced =
+                objects.stream().map(one -> one.getReservation().getName()).collect(Collectors.toSet());
+        List<SiteChange> kept = changes.stream()
+                .filter(change -> !(change instanceof SiteChange.Reservation past && replaced.contains(past.name())))
+                .toList();
+        return new Site(nodes, List.copyOf(byPath.values()), kept, countsMemory);
     }
 
     /**
@@ -87,14 +94,14 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> ou
                 throw refusal(Names.message("nodes like " + name, Integer.toString(more), "at least -" + alike.size()));
             }
             Set<Node> gone = new HashSet<>(alike.subList(alike.size() + more, alike.size()));
-            return new Site(nodes.stream().filter(node -> !gone.contains(node)).toList(), rules, outages, countsMemory);
+            return new Site(nodes.stream().filter(node -> !gone.contains(node)).toList(), rules, changes, countsMemory);
         }
         List<Node> added = IntStream.range(nodes.size(), nodes.size() + more)
                 .mapToObj(number -> copy(model, "added-" + number))
                 .toList();
         List<ConfigResource> widened =
                 rules.stream().map(rule -> withNodes(rule, model, added)).toList();
-        return new Site(Stream.concat(nodes.stream(), added.stream()).toList(), widened, outages, countsMemory);
+        return new Site(Stream.concat(nodes.stream(), added.stream()).toList(), widened, changes, countsMemory);
     }
 
     private static List<Object> kind(Node node) {
@@ -135,8 +142,60 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> ou
                             .setMemoryBytes(Math.max(1 << 20, node.getSpec().getMemoryBytes()))
                             .build());
         }
-        List<ConfigResource> admitted = rules.stream()
-                .filter(rule -> REPLAYED.contains(rule.getKindCase()))
+        put(cluster, rules.stream());
+        return cluster;
+    }
+
+    /** Runs the action while no quota or limit of a class holds a job back. */
+    void withoutLimits(VirtualCluster cluster, Runnable action) {
+        List<ConfigResource> limiting = rules.stream()
+                .filter(rule -> rule.hasTenant() || rule.hasJobclass())
+                .toList();
+        put(cluster, limiting.stream().map(Site::unlimited));
+        action.run();
+        put(cluster, limiting.stream());
+    }
+
+    private static ConfigResource unlimited(ConfigResource rule) {
+        ConfigResource.Builder open = rule.toBuilder();
+        if (rule.hasTenant()) {
+            open.getTenantBuilder().clearMax();
+        } else {
+            open.getJobclassBuilder().clearPerUser().clearPerTenant().clearTotal();
+        }
+        return open.build();
+    }
+
+    void apply(SiteChange change, VirtualCluster cluster) {
+        if (change instanceof SiteChange.Reservation reserved) {
+            if (ResourceKinds.RESERVATION.in(cluster.state()).containsKey(reserved.name())) {
+                cluster.apply(Envelope.newBuilder()
+                        .setDeleteReservation(DeleteReservation.newBuilder().setName(reserved.name())));
+            }
+            put(
+                    cluster,
+                    reserved.after().stream()
+                            .map(one -> ConfigResource.newBuilder()
+                                    .setReservation(one)
+                                    .build()));
+        } else if (change instanceof SiteChange.Outage outage
+                && cluster.state()
+                        .node(outage.node())
+                        .filter(entry -> entry.node().getStatus().hasCordon() != outage.begins())
+                        .isPresent()) {
+            cluster.apply(
+                    outage.begins()
+                            ? Envelope.newBuilder()
+                                    .setCordonNode(CordonNode.newBuilder()
+                                            .setNode(outage.node())
+                                            .setReason("recorded outage"))
+                            : Envelope.newBuilder()
+                                    .setUncordonNode(UncordonNode.newBuilder().setNode(outage.node())));
+        }
+    }
+
+    private void put(VirtualCluster cluster, Stream<ConfigResource> objects) {
+        List<ConfigResource> admitted = objects.filter(rule -> REPLAYED.contains(rule.getKindCase()))
                 .map(this::replayed)
                 .filter(rule -> !rule.hasReservation() || rule.getReservation().getNodesCount() > 0)
                 .map(rule -> admit(ResourceKinds.of(rule).orElseThrow(), rule))
@@ -145,7 +204,6 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<Outage> ou
             cluster.apply(Envelope.newBuilder()
                     .setPutResources(PutResources.newBuilder().addAllResources(admitted)));
         }
-        return cluster;
     }
 
     /** Past usage was measured after the recorded jobs, and of the settings only the limits of tenants decide anything. */

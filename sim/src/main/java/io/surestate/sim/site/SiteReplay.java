@@ -6,10 +6,9 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.CancelJob;
-import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.PastJobs;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.jobclass.ClassRefusal;
 import io.surestate.scheduler.queue.Backfill;
@@ -31,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 
 /**
  * Replays recorded jobs on the servers' admission, scheduler and state machine. It starts with the jobs that ran and waited at the
@@ -48,10 +46,12 @@ public final class SiteReplay {
     /** Marks the end of a job's run that began at {@code start}, or with a start of 0 its withdrawal. */
     private record End(long time, long start, String uid) {}
 
+    private final Site site;
     private final VirtualCluster cluster;
+    private final ClusterQueue queue;
     private final VirtualScheduler scheduler;
     private final Submissions submissions;
-    private final Deque<Site.Outage> outages;
+    private final Deque<SiteChange> changes;
     private final PriorityQueue<End> ends =
             new PriorityQueue<>(Comparator.comparingLong(End::time).thenComparing(End::uid));
     private final Map<String, ReplayedJob> live = new LinkedHashMap<>();
@@ -62,10 +62,12 @@ public final class SiteReplay {
 
     public SiteReplay(Site site, QueueOrder order, Backfill backfill, Progress progress) {
         this.progress = progress;
+        this.site = site;
         cluster = site.build();
-        scheduler = new VirtualScheduler(cluster, ClusterQueue.replaying(new SplittableRandom(1), order, backfill));
+        queue = ClusterQueue.replaying(new SplittableRandom(1), order, backfill);
+        scheduler = new VirtualScheduler(cluster, queue);
         submissions = new Submissions(cluster.state(), site.hasMemory());
-        outages = new ArrayDeque<>(site.outages());
+        changes = new ArrayDeque<>(site.changes());
     }
 
     /** Returns the nodes, each with the partitions that it is in. */
@@ -78,23 +80,11 @@ public final class SiteReplay {
     public List<ReplayedJob> play(Recording recording) {
         List<RecordedJob> jobs = recording.jobs();
         fromMillis = recording.fromMillis();
-        cluster.advance(fromMillis);
-        changeNodes();
-        // The largest go first, since the others fit into what they leave.
-        IntStream.range(0, jobs.size())
-                .filter(index -> recording.ranBefore(jobs.get(index)))
-                .boxed()
-                .sorted(Comparator.comparingLong(
-                        index -> -jobs.get(index).request().gpus() * Integer.MAX_VALUE
-                                - jobs.get(index).request().cpus()))
-                .forEach(index -> resume(jobs.get(index), index));
-        int next = 0;
-        while (next < jobs.size() || !ends.isEmpty() || (!live.isEmpty() && !outages.isEmpty())) {
+        int next = begin(recording);
+        while (next < jobs.size() || !ends.isEmpty() || (!live.isEmpty() && !changes.isEmpty())) {
             advance(next < jobs.size() ? jobs.get(next).eligible() : Long.MAX_VALUE);
             for (; next < jobs.size() && jobs.get(next).eligible() <= cluster.timeMillis(); next++) {
-                if (!recording.ranBefore(jobs.get(next))) {
-                    submit(jobs.get(next), next);
-                }
+                submit(jobs.get(next), next);
             }
             scheduler.settle(this::committing);
         }
@@ -109,15 +99,50 @@ public final class SiteReplay {
         return List.copyOf(done);
     }
 
+    /** Sets up the state at the start of the window, and returns the index of the first job that arrives within it. */
+    private int begin(Recording recording) {
+        List<RecordedJob> jobs = recording.jobs();
+        List<Integer> started = new ArrayList<>();
+        int next = 0;
+        for (; next < jobs.size() && jobs.get(next).eligible() < fromMillis; next++) {
+            if (recording.ranBefore(jobs.get(next))) {
+                started.add(next);
+            } else {
+                // The job keeps its age, which decides when it is overdue.
+                cluster.advance(jobs.get(next).eligible());
+                submit(jobs.get(next), next);
+            }
+        }
+        cluster.advance(fromMillis);
+        changeNodes();
+        scheduler.sync();
+        List<String> waiting = List.copyOf(live.keySet());
+        waiting.forEach(queue::withdraw);
+        PastJobs past = new PastJobs(cluster.state(), fromMillis);
+        started.forEach(index -> past.add(submissions.until(fromMillis, jobs.get(index), index)));
+        queue.learn(past);
+        started.sort(Comparator.comparing(index -> jobs.get(index).request(), RecordedJob.Request.HARDEST_FIRST));
+        site.withoutLimits(cluster, () -> started.forEach(index -> resume(jobs.get(index), index)));
+        scheduler.sync();
+        waiting.forEach(
+                uid -> queue.update(cluster.state().job(uid).orElseThrow().job()));
+        // A job may be withdrawn at this very time, so the first pass comes after the ends.
+        advance(fromMillis);
+        if (next == jobs.size() || jobs.get(next).eligible() > fromMillis) {
+            scheduler.settle(this::committing);
+        }
+        return next;
+    }
+
     /** Goes to the next arrival, or to what happens before it. The order of the queue also changes with time alone. */
     private void advance(long arrival) {
         long time = Math.min(
                 Math.min(
                         arrival,
-                        outages.isEmpty() ? Long.MAX_VALUE : outages.element().timeMillis()),
+                        changes.isEmpty() ? Long.MAX_VALUE : changes.element().timeMillis()),
                 ends.isEmpty() ? Long.MAX_VALUE : ends.element().time());
         if (live.size() > running.size()) {
-            time = Math.min(time, scheduler.nextCalendarChangeMillis());
+            time = Math.min(time, Math.min(scheduler.nextCalendarChangeMillis(), queue.nextPreemptionMillis()));
             time = ends.isEmpty() ? time : Math.min(time, cluster.timeMillis() + HOUR);
         }
         cluster.advance(time);
@@ -128,8 +153,8 @@ public final class SiteReplay {
     }
 
     private void changeNodes() {
-        while (!outages.isEmpty() && outages.element().timeMillis() <= cluster.timeMillis()) {
-            change(outages.remove());
+        while (!changes.isEmpty() && changes.element().timeMillis() <= cluster.timeMillis()) {
+            site.apply(changes.remove(), cluster);
         }
     }
 
@@ -140,21 +165,6 @@ public final class SiteReplay {
             advance(Long.MAX_VALUE);
             scheduler.settle(this::committing);
         }
-    }
-
-    private void change(Site.Outage outage) {
-        cluster.state()
-                .node(outage.node())
-                .filter(entry -> entry.node().getStatus().hasCordon() != outage.begins())
-                .ifPresent(entry -> cluster.apply(
-                        outage.begins()
-                                ? Envelope.newBuilder()
-                                        .setCordonNode(CordonNode.newBuilder()
-                                                .setNode(outage.node())
-                                                .setReason("recorded outage"))
-                                : Envelope.newBuilder()
-                                        .setUncordonNode(
-                                                UncordonNode.newBuilder().setNode(outage.node()))));
     }
 
     private void end(End end) {
@@ -185,7 +195,7 @@ public final class SiteReplay {
     private void resume(RecordedJob recorded, int index) {
         long elapsed = fromMillis - recorded.start();
         if (elapsed >= recorded.run()) {
-            finished(ReplayedJob.notRun(recorded, "").startedAt(recorded.start()));
+            progress.done(1);
             return;
         }
         Job.Builder job = submissions.of(recorded, index).toBuilder();

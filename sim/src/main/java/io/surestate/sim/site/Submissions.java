@@ -4,7 +4,9 @@ import io.surestate.api.Names;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
@@ -42,6 +44,18 @@ final class Submissions {
                         .setJobClass(hasPartitions ? owner.partition() : "")
                         .setQos(hasQos ? owner.qos() : "")
                         .setTimeLimitMillis(recorded.request().timeLimit()))
+                .build();
+    }
+
+    /** Returns a job that has started as the queue learns from it. One that ran on counts as cancelled, so that only its usage does. */
+    Job until(long timeMillis, RecordedJob recorded, int index) {
+        long end = recorded.start() + recorded.run();
+        return of(recorded, index).toBuilder()
+                .setStatus(JobStatus.newBuilder()
+                        .setPhase(end <= timeMillis ? JobPhase.JOB_PHASE_SUCCEEDED : JobPhase.JOB_PHASE_CANCELLED)
+                        .setAttempt(1)
+                        .setAllocatedMillis(recorded.start())
+                        .setFinishedMillis(Math.min(end, timeMillis)))
                 .build();
     }
 
