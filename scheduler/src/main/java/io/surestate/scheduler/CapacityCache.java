@@ -170,6 +170,9 @@ final class CapacityCache {
         List<TaskPlacement> tasks = search.orElseThrow()
                 .find(gang, nodes(scope), consumables(scope))
                 .orElse(List.of());
+        if (tasks.isEmpty()) {
+            return tasks;
+        }
         touch(tasks, 1);
         gang.groups().forEach(group -> take(group.name(), group.shape(), tasks));
         return tasks;
@@ -236,11 +239,6 @@ final class CapacityCache {
     /** Returns the rule weights for the job. */
     Weights weights(JobSpec spec) {
         return rules.of(JobTypes.effective(spec));
-    }
-
-    /** Returns the rule weights that the job would have without its classification. */
-    Weights fallbackWeights(JobSpec spec) {
-        return rules.of(spec.getType());
     }
 
     private ClusterConsumables consumables(NodeScope scope) {

@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
 public final class DefaultScheduler implements Scheduler {
     private final String name;
     private final CapacityCache rows;
+    private final RecentRequests recent = new RecentRequests();
     private List<TaskPlacement> lastTasks = List.of();
     private ClusterConsumables consumablesBeforeLast = ClusterConsumables.NONE;
 
@@ -77,6 +78,7 @@ public final class DefaultScheduler implements Scheduler {
     /** Begins a plan that is built gang by gang, and discards the one before. */
     public void show(PlacementView view) {
         rows.show(view);
+        recent.follow(view);
         lastTasks = List.of();
         consumablesBeforeLast = rows.consumables();
     }
@@ -159,7 +161,7 @@ public final class DefaultScheduler implements Scheduler {
     }
 
     private List<GangRequest> requests(JobSpec variant) {
-        return GangRequests.starts(variant, rows.consumables(), rows.weights(variant), rows.fallbackWeights(variant));
+        return recent.of(variant, rows.consumables());
     }
 
     private List<TaskPlacement> start(JobSpec variant, NodeScope scope) {

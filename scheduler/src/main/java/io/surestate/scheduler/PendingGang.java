@@ -62,8 +62,12 @@ public record PendingGang(
 
     /** Returns whether the gang has a fixed size and no spares. */
     public boolean isRigid() {
-        return variants.stream()
-                .flatMap(variant -> variant.getGroupsList().stream())
+        return variants.stream().allMatch(PendingGang::isRigid);
+    }
+
+    /** Returns the same for one request. */
+    public static boolean isRigid(JobSpec spec) {
+        return spec.getGroupsList().stream()
                 .allMatch(group -> group.getSpares() == 0 && GroupSize.min(group) == GroupSize.target(group));
     }
 

@@ -9,6 +9,8 @@ import java.util.stream.IntStream;
  * nodes are added or removed. Immutable.
  */
 public final class NodeSet {
+    public static final NodeSet NONE = new NodeSet(new int[0]);
+
     private final int[] nodes;
 
     private NodeSet(int[] nodes) {

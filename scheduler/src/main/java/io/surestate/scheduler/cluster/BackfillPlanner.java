@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes that a blocked job will get, and when. Not thread-safe. */
 final class BackfillPlanner {
@@ -43,12 +44,35 @@ final class BackfillPlanner {
     private final EmptyCluster empty;
     private final DefaultScheduler usable = DefaultScheduler.probing();
     private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
+    private Optional<FutureViews> lastViews = Optional.empty();
     private long usableShownAtInventory = -1;
     private long stayingAtRelease = -1;
     private TenantUsage ofServices = new TenantUsage(new TenantTree(List.of()));
 
     /** Allocations that end by a timestamp. */
-    record End(long time, Supplier<List<Allocation>> allocations) {}
+    static final class End implements Supplier<List<Allocation>> {
+        private final long time;
+        private final Supplier<List<Allocation>> lookup;
+        private @Nullable List<Allocation> allocations;
+
+        End(long time, Supplier<List<Allocation>> lookup) {
+            this.time = time;
+            this.lookup = lookup;
+        }
+
+        long time() {
+            return time;
+        }
+
+        /** Returns the allocations, which it looks up once. */
+        @Override
+        public List<Allocation> get() {
+            if (allocations == null) {
+                allocations = lookup.get();
+            }
+            return allocations;
+        }
+    }
 
     BackfillPlanner(UsageTracker tracker) {
         this.tracker = tracker;
@@ -113,7 +137,9 @@ final class BackfillPlanner {
     Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
         // Without the nodes that pools can start, small jobs would keep a large one from ever fitting.
-        FutureViews views = new FutureViews(tracker.state(), planned, tentative, PoolMembers.dormant(tracker.state()));
+        FutureViews views =
+                new FutureViews(tracker.state(), planned, tentative, PoolMembers.dormant(tracker.state()), lastViews);
+        lastViews = Optional.of(views);
         long from = now;
         for (int round = 0; round < WINDOWS_MAX; round++) {
             List<Window> closed = closedTo(job, from);
@@ -150,18 +176,14 @@ final class BackfillPlanner {
             PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
         PendingGang gang = job.gang(tracker).smallest();
         IntFunction<PlacementView> viewAfter = count -> views.after(ends.subList(0, count).stream()
-                .flatMap(end -> end.allocations().get().stream())
+                .flatMap(end -> end.get().stream())
                 .toList());
         IntFunction<Set<String>> nodesAfter = count -> nodes(byLimits, viewAfter.apply(count), gang, scope);
         int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
         IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
         OptionalInt needed = Bisection.first(
-                Math.max(
-                        over,
-                        views.fewestEnds(
-                                gang.variants(),
-                                ends.stream().map(End::allocations).toList())),
+                Math.max(over, views.fewestEnds(gang.variants(), ends)),
                 ends.size() + 1,
                 count -> !cachedProbe.apply(count).isEmpty());
         if (needed.isEmpty()) {

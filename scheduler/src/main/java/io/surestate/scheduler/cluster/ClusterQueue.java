@@ -22,6 +22,7 @@ import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PresentViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class ClusterQueue {
     private final boolean learns;
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final Timers expiries = new Timers();
+    private final RunningEnds ends = new RunningEnds();
     /** Holds the uids of the running jobs that have no time limit. */
     private final Set<String> unlimited = new TreeSet<>();
 
@@ -100,7 +101,14 @@ public final class ClusterQueue {
         return replaying(random, QueueOrder.AREA_LEARNED, Backfill.EASY);
     }
 
-    /** Returns such a queue with another policy than that of the servers. */
+    /** Returns a queue that makes the same plans without skipping jobs, for tests to compare with. */
+    static ClusterQueue offeringEveryJob(RandomGenerator random) {
+        ClusterQueue queue = new ClusterQueue(random);
+        queue.pending.stopGrouping();
+        return queue;
+    }
+
+    /** Returns a queue without reasons that has another policy than that of the servers. */
     public static ClusterQueue replaying(RandomGenerator random, QueueOrder order, Backfill backfill) {
         return new ClusterQueue(
                 new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), false, order, backfill);
@@ -123,8 +131,9 @@ public final class ClusterQueue {
                 tracker,
                 pending,
                 scheduler,
+                new PresentViews(),
                 planner,
-                new HeadReservations(tracker, planner, expiries),
+                new HeadReservations(tracker, planner, ends),
                 new SearchBudget(),
                 new WaitClassifier(tracker, planner),
                 explains);
@@ -207,16 +216,19 @@ public final class ClusterQueue {
     private void followTimeLimit(String uid, JobStatus status) {
         boolean running = status.getPhase() == JobPhase.JOB_PHASE_RUNNING;
         long expires = status.getExpiresMillis();
-        long before = unlimited.remove(uid) ? 0 : expiries.time(uid).orElse(expires);
+        long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
+        long before = unlimited.remove(uid) ? 0 : ends.expires(uid).orElse(expires);
         if (running && expires != before) {
             // Reservations, and what did not fit behind them, were computed from the old end.
             tracker.released();
         }
         if (running && expires != 0) {
-            expiries.set(uid, expires);
-        } else if (!JobGates.isStopping(status.getPhase())) {
-            // A stopping job keeps its timer, or the job that waits for its nodes could lose its reservation.
-            expiries.clear(uid);
+            ends.set(uid, expires, predicted);
+        } else if (JobGates.isStopping(status.getPhase())) {
+            // A stopping job keeps its limit, or the job that waits for its nodes could lose its reservation.
+            ends.expires(uid).ifPresent(kept -> ends.set(uid, kept, predicted));
+        } else {
+            ends.clear(uid);
             if (running) {
                 unlimited.add(uid);
             }
@@ -265,6 +277,11 @@ public final class ClusterQueue {
     /** Returns the number of queued jobs. */
     public int size() {
         return pending.size();
+    }
+
+    /** Counts the queued jobs that all passes have looked at. */
+    long offers() {
+        return pending.queue().offers();
     }
 
     /** Returns when {@link #plan} next has work if nothing changes, or {@link Long#MAX_VALUE} if it never has. */

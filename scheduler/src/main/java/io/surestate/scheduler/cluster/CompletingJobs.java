@@ -22,11 +22,10 @@ final class CompletingJobs {
         }
     }
 
-    /**
-     * Returns by when the job's other tasks are expected to end. That lies in the past for a job that is not
-     * completing.
-     */
-    long until(String jobUid) {
-        return deadlines.getOrDefault(jobUid, Long.MIN_VALUE);
+    /** Returns the jobs that are completing now, each with the time by which its other tasks are expected to end. */
+    Map<String, Long> deadlinesAfter(long now) {
+        Map<String, Long> open = new LinkedHashMap<>(deadlines);
+        open.values().removeIf(deadline -> deadline <= now);
+        return open;
     }
 }

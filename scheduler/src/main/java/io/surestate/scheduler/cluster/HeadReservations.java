@@ -4,11 +4,11 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
-import io.surestate.api.v1.Job;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,7 +28,7 @@ final class HeadReservations {
 
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
-    private final Timers expiries;
+    private final RunningEnds running;
     private Optional<BackfillReservation> last = Optional.empty();
     /** Holds the open-ended reservation that {@link #last} is or contains. */
     private Optional<BackfillReservation> draining = Optional.empty();
@@ -42,11 +42,10 @@ final class HeadReservations {
     private int oldSearches;
     private long wakeAt;
 
-    /** @param expiries when running jobs reach their time limits, in cluster time */
-    HeadReservations(UsageTracker tracker, BackfillPlanner planner, Timers expiries) {
+    HeadReservations(UsageTracker tracker, BackfillPlanner planner, RunningEnds running) {
         this.tracker = tracker;
         this.planner = planner;
-        this.expiries = expiries;
+        this.running = running;
     }
 
     void beginPass() {
@@ -128,9 +127,23 @@ final class HeadReservations {
                         job.accounts(), job.requests().grant(tracker).least());
     }
 
+    /** Returns whether {@link #mayReserveLimits} would neither allow nor record anything for jobs that were created then or later. */
+    boolean isTooEarlyForLimits(long created, long now) {
+        return isAfterWake(longAt(created), now);
+    }
+
+    /** Returns the same for {@link #tryReserveQuota}. */
+    boolean isTooEarlyForQuota(RequestClass requests, long created, long now) {
+        return isAfterWake(openEndedSearchMillis(requests, created), now);
+    }
+
+    private boolean isAfterWake(long time, long now) {
+        return time > now && time >= wakeAt;
+    }
+
     private Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
-        boolean noEnds = expiries.all().isEmpty()
+        boolean noEnds = running.size() == 0
                 && tracker.state().policy().reservations().isEmpty()
                 && tracker.preallocated().isEmpty()
                 && started.stream().noneMatch(gang -> gang.job().hasLimit());
@@ -141,24 +154,18 @@ final class HeadReservations {
             return Optional.empty();
         }
         ClusterState state = tracker.state();
-        List<BackfillPlanner.End> ends = new ArrayList<>();
-        for (Timers.Timer expiry : expiries.all()) {
-            long limit = expiry.time() + state.meta().getWallOffsetMillis();
-            state.job(expiry.uid())
-                    .ifPresent(entry -> ends.add(new BackfillPlanner.End(
-                            tentative ? predictedEnd(entry.job(), limit, now) : limit,
-                            () -> JobFacts.allocations(state, entry))));
-        }
+        List<BackfillPlanner.End> ofPlanned = new ArrayList<>();
         List<Allocation> planned = new ArrayList<>();
         for (PlannedGang gang : started) {
             List<Allocation> allocations = gang.allocations(state);
             planned.addAll(allocations);
             if (gang.job().hasLimit()) {
-                ends.add(new BackfillPlanner.End(
+                ofPlanned.add(new BackfillPlanner.End(
                         now + (tentative ? gang.job().predicted() : gang.job().requested()), () -> allocations));
             }
         }
-        ends.sort(Comparator.comparingLong(BackfillPlanner.End::time));
+        List<BackfillPlanner.End> ends =
+                new FutureEnds(tentative ? predictedEnds(now) : running.byLimits(state), running.size(), ofPlanned);
         Optional<BackfillReservation> found = planner.timed(job, ends, planned, now, tentative);
         lastValidUntil =
                 found.isPresent() && tentative && !ends.isEmpty() ? ends.get(0).time() : Long.MAX_VALUE;
@@ -168,15 +175,14 @@ final class HeadReservations {
         return found;
     }
 
-    private long predictedEnd(Job running, long limit, long now) {
-        long completingUntil = tracker.completing().until(running.getUid());
-        if (completingUntil > now) {
-            wakeAt = Math.min(wakeAt, completingUntil);
-            return now;
-        }
-        long predicted =
-                running.getStatus().getAllocatedMillis() + running.getStatus().getPredictedRunMillis();
-        return predicted > now ? Math.min(predicted, limit) : limit;
+    private Iterator<BackfillPlanner.End> predictedEnds(long now) {
+        Map<String, Long> completing = tracker.completing().deadlinesAfter(now);
+        completing.forEach((uid, deadline) -> {
+            if (running.expires(uid).isPresent()) {
+                wakeAt = Math.min(wakeAt, deadline);
+            }
+        });
+        return running.predicted(tracker.state(), now, completing.keySet());
     }
 
     private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {
@@ -189,12 +195,15 @@ final class HeadReservations {
 
     /** Returns from when the job may search for an open-ended reservation, or {@link Long#MAX_VALUE} if only after a release. */
     private long openEndedSearchMillis(PendingJobs.Entry job) {
-        RequestClass requests = job.requests();
+        return openEndedSearchMillis(job.requests(), job.job().getCreatedMillis());
+    }
+
+    private long openEndedSearchMillis(RequestClass requests, long created) {
         if (requests.unreservableAtRelease == tracker.releaseCount()) {
             return Long.MAX_VALUE;
         }
         boolean sameInventory = requests.unreservableAtInventory == tracker.inventoryChangeCount();
-        return Math.max(longAt(job), sameInventory ? requests.unreservableUntilMillis : 0);
+        return Math.max(longAt(created), sameInventory ? requests.unreservableUntilMillis : 0);
     }
 
     private Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
@@ -231,11 +240,15 @@ final class HeadReservations {
         return longAt(job) <= now;
     }
 
-    /** A job that is overdue has waited long, whatever the other setting says. */
     private long longAt(PendingJobs.Entry job) {
+        return longAt(job.job().getCreatedMillis());
+    }
+
+    /** A job that is overdue has waited long, whatever the other setting says. */
+    private long longAt(long created) {
         ClusterMeta meta = tracker.state().meta();
         long overdue = meta.getQueueSettings().getStarvationLimitMillis();
-        return job.job().getCreatedMillis()
+        return created
                 + Math.min(
                         meta.getSettings().getKeepRoomAfterMillis(),
                         overdue == 0 ? SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT : overdue);

@@ -51,16 +51,15 @@ final class LimitedRequest {
      * @param starts the jobs that this pass has placed
      * @param behind identifies what the pass has reserved under their limits
      */
-    @SuppressWarnings("ReferenceEquality") // Each pass has an overlay of its own.
     boolean isHeldBack(UsageTracker tracker, TenantUsage usage, int starts, long behind) {
         QuotaAccounts accounts = key.accounts();
         if (accounts.limits().isEmpty()) {
             return false;
         }
-        if (violatedAtRelease == tracker.releaseCount() && (violatedBehind == 0 || violatedBehind == behind)) {
+        if (isKnownHeldBack(tracker, behind)) {
             return true;
         }
-        if (passedAtStarts == starts && passedBehind == behind && passedIn.orElse(null) == usage) {
+        if (passedAtStarts == starts && passedBehind == behind && hasPassedIn(usage)) {
             return false;
         }
         Quantities least = key.requests().grant(tracker).least();
@@ -74,6 +73,17 @@ final class LimitedRequest {
         passedAtStarts = starts;
         passedBehind = behind;
         return failure.isPresent();
+    }
+
+    /** Returns whether a violation that was found earlier still holds. */
+    boolean isKnownHeldBack(UsageTracker tracker, long behind) {
+        return violatedAtRelease == tracker.releaseCount() && (violatedBehind == 0 || violatedBehind == behind);
+    }
+
+    /** Returns whether these jobs have no limits, or were within them when the pass with this usage last checked. */
+    @SuppressWarnings("ReferenceEquality") // Each pass has an overlay of its own.
+    boolean hasPassedIn(TenantUsage usage) {
+        return key.accounts().limits().isEmpty() || passedIn.orElse(null) == usage;
     }
 
     /** Records a violation, which may have shown only in a placement. */

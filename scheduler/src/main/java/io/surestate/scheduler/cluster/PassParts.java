@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.view.PresentViews;
 
 /**
  * These collaborators of a {@link SchedulingPass} outlive it.
@@ -11,6 +12,7 @@ record PassParts(
         UsageTracker tracker,
         PendingJobs pending,
         DefaultScheduler scheduler,
+        PresentViews views,
         BackfillPlanner planner,
         HeadReservations heads,
         SearchBudget budget,

@@ -77,9 +77,7 @@ final class PassReservations {
      * Of the limits that it shares with other users, it reserves only those that it exceeds.
      */
     void overLimit(PendingJobs.Entry entry, TenantUsage.Violation violation) {
-        if (!reservedLimits.containsKey(violation.holder())
-                && !violation.resource().equals(ClassLimit.JOBS)
-                && heads.mayReserveLimits(entry, now)) {
+        if (isReservable(violation) && heads.mayReserveLimits(entry, now)) {
             Quantities request = withViolated(entry.requests().grant(tracker).least(), violation);
             reserveLimits(
                     entry,
@@ -87,6 +85,22 @@ final class PassReservations {
                     limit -> limit.scope() == JobClasses.Scope.USER
                             || quota.violation(entry.accounts(), limit, request).isPresent());
         }
+    }
+
+    /** Returns whether a job with this violation may still reserve a part of the class limit. */
+    boolean isReservable(TenantUsage.Violation violation) {
+        return !reservedLimits.containsKey(violation.holder())
+                && !violation.resource().equals(ClassLimit.JOBS);
+    }
+
+    /** Returns whether a part of each of these class limits is reserved. */
+    boolean hasAllLimits(QuotaAccounts accounts) {
+        return accounts.limits().stream().allMatch(limit -> reservedLimits.containsKey(limit.holder()));
+    }
+
+    /** Returns whether quota of this tenant is reserved for a job that exceeds it. */
+    boolean hasQuota(String tenant) {
+        return tenantsWithReservedQuota.contains(tenant);
     }
 
     private void reserveLimits(PendingJobs.Entry entry, Quantities request, Predicate<ClassLimit> wanted) {
@@ -120,8 +134,7 @@ final class PassReservations {
         }
         headFailure = Optional.of(failure);
         headKey = head.get().reserved().hashCode() | 1L << Integer.SIZE;
-        if (tracker.tree().ancestry(entry.job().getTenant()).stream()
-                .anyMatch(member -> !member.max().isEmpty())) {
+        if (tracker.tree().hasMaximum(entry.job().getTenant())) {
             reserveQuota(entry, entry.requests().grant(tracker).least());
         }
         if (!entry.accounts().limits().isEmpty() && heads.mayReserveLimits(entry, now)) {
@@ -135,7 +148,7 @@ final class PassReservations {
      * not starve it.
      */
     private void overQuota(PendingJobs.Entry entry, TenantUsage.Violation violation) {
-        if (tenantsWithReservedQuota.contains(violation.tenant())) {
+        if (hasQuota(violation.tenant())) {
             return;
         }
         Quantities request = withViolated(entry.requests().grant(tracker).least(), violation);

@@ -5,10 +5,12 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.queue.JobRange;
 import io.surestate.scheduler.queue.QueuedJob;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Determines what a job may not use in one {@link SchedulingPass}, because of reservation windows or jobs ahead of it. Single use. */
@@ -46,22 +48,33 @@ final class PassRestrictions {
 
     private Key of(RequestClass requests, long limit, long predicted) {
         List<Window> closed = closedTo(requests, limit);
-        Optional<BackfillReservation> head = reservations.head();
-        boolean excluded = head.isPresent() && !head.get().lendsTo(limit, predicted, now);
         return new Key(
-                closed.isEmpty() ? List.of() : closed.stream().map(Window::name).toList(),
-                excluded ? reservations.headKey() : 0,
-                reservations.quotaKey());
+                names(closed), isBehindHead(limit, predicted) ? reservations.headKey() : 0, reservations.quotaKey());
+    }
+
+    private boolean isBehindHead(long limit, long predicted) {
+        Optional<BackfillReservation> head = reservations.head();
+        return head.isPresent() && !head.get().lendsTo(limit, predicted, now);
     }
 
     /** Returns the windows that a job of this class and time limit would overlap, and may not use. */
     List<Window> closedTo(RequestClass requests, long limit) {
-        return calendar.closedTo(tracker.tree().path(requests.tenant()), limit, requests.key.needs());
+        return calendar.windows().isEmpty()
+                ? List.of()
+                : calendar.closedTo(tracker.tree().path(requests.tenant()), limit, requests.key.needs());
     }
 
-    /** Returns the windows that are active now. */
-    List<Window> activeWindows() {
-        return calendar.active();
+    /** Returns the windows that are active now and pass the test. */
+    List<Window> activeWindows(Predicate<Window> wanted) {
+        return calendar.windows().isEmpty()
+                ? List.of()
+                : calendar.active().stream().filter(wanted).toList();
+    }
+
+    static List<String> names(List<Window> windows) {
+        return windows.isEmpty()
+                ? List.of()
+                : windows.stream().map(Window::name).toList();
     }
 
     /** Returns whether even the class's job with the shortest time limit is known not to fit. */
@@ -73,6 +86,44 @@ final class PassRestrictions {
     boolean isBlocked(RequestClass requests, Key key) {
         return requests.infeasibleAtInventory == tracker.inventoryChangeCount()
                 || requests.failure(tracker.releaseCount(), key).isPresent();
+    }
+
+    /** Returns a test of whether all jobs of the class within a range are known not to fit. */
+    Predicate<JobRange> blocked(RequestClass requests) {
+        if (!calendar.windows().isEmpty()) {
+            return range -> {
+                Key shortest = shortest(requests, range);
+                Key longest = longest(requests, range);
+                return shortest.windows().equals(longest.windows())
+                        && isBlocked(requests, shortest)
+                        && isBlocked(requests, longest);
+            };
+        }
+        // Without windows there are only two keys, so each is looked up once.
+        boolean ifLent = isBlocked(requests, new Key(List.of(), 0, reservations.quotaKey()));
+        boolean ifBehind = isBlocked(requests, new Key(List.of(), reservations.headKey(), reservations.quotaKey()));
+        if (ifLent == ifBehind) {
+            return ifLent ? JobRange.ALL : JobRange.NONE;
+        }
+        return ifLent
+                ? range -> !isBehindHead(range.requestedMax(), range.predictedMax())
+                : range -> isBehindHead(range.requestedMin(), range.predictedMin());
+    }
+
+    /** Returns the known failure of the class's jobs within a range, if they all have the same restrictions. */
+    Optional<RequestClass.Failure> failure(RequestClass requests, JobRange range) {
+        Key shortest = shortest(requests, range);
+        return shortest.equals(longest(requests, range))
+                ? requests.failure(tracker.releaseCount(), shortest)
+                : Optional.empty();
+    }
+
+    private Key shortest(RequestClass requests, JobRange range) {
+        return of(requests, range.requestedMin(), range.predictedMin());
+    }
+
+    private Key longest(RequestClass requests, JobRange range) {
+        return of(requests, range.requestedMax(), range.predictedMax());
     }
 
     /** Returns the limits, the longest first, with which the job would end before a reservation that is in its way. */

@@ -10,7 +10,6 @@ import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
-import io.surestate.scheduler.view.PlacementViews;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +53,7 @@ final class PassSearch {
         PassRestrictions.Key key = restrictions.of(requests, job);
         if (!shown) {
             shown = true;
-            parts.scheduler().show(PlacementViews.of(tracker.state(), signals, Reserved.NOTHING));
+            parts.scheduler().show(parts.views().of(tracker.state(), signals));
         }
         NodeScope permitted = permitted(entry, job.requested(), key);
         QuotaPlacer.Result result = place(entry, job.requested(), key, permitted, now);
@@ -93,15 +92,17 @@ final class PassSearch {
         parts.planner().excludeSuspects(entry, now);
         PendingGang gang = entry.gang(tracker);
         List<NodeScope> first = new ArrayList<>();
-        if (gang.isRigid() && gang.avoided().disfavored().isEmpty()) {
+        if (requests.rigid && gang.avoided().disfavored().isEmpty()) {
             preferred(requests, key, scope).ifPresent(first::add);
             first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));
         }
-        QuotaPlacer.Result result = first.stream()
-                .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
-                .filter(tried -> tried.placement().isPresent())
-                .findFirst()
-                .orElseGet(() -> placer.place(gang, entry.accounts(), quota, scope));
+        for (NodeScope nodes : first) {
+            QuotaPlacer.Result tried = placer.place(gang, entry.accounts(), quota, nodes);
+            if (tried.placement().isPresent()) {
+                return tried;
+            }
+        }
+        QuotaPlacer.Result result = placer.place(gang, entry.accounts(), quota, scope);
         if (result.placement().isEmpty() && key.isBehindHead()) {
             result = preallocated(requests, limit)
                     .map(nodes -> tracker.imex().narrow(tracker.state(), entry.job(), nodes))
@@ -117,9 +118,8 @@ final class PassSearch {
      * backfill reservation of another tenant.
      */
     private Optional<NodeScope> preallocated(RequestClass requests, long limit) {
-        List<Window> own = restrictions.activeWindows().stream()
-                .filter(window -> window.preallocated() && window.admits(List.of(requests.tenant())))
-                .toList();
+        List<Window> own = restrictions.activeWindows(
+                window -> window.preallocated() && window.admits(List.of(requests.tenant())));
         return reservations
                 .head()
                 .filter(other -> !own.isEmpty() && !other.job().getTenant().equals(requests.tenant()))
@@ -133,9 +133,8 @@ final class PassSearch {
      * find free nodes.
      */
     private Optional<NodeScope> preferred(RequestClass requests, PassRestrictions.Key key, NodeScope scope) {
-        List<Window> own = restrictions.activeWindows().stream()
-                .filter(window -> window.admits(tracker.tree().path(requests.tenant())))
-                .toList();
+        List<Window> own = restrictions.activeWindows(
+                window -> window.admits(tracker.tree().path(requests.tenant())));
         Set<String> lent = reservations
                 .head()
                 .filter(reservation -> !key.isBehindHead())
@@ -145,7 +144,7 @@ final class PassSearch {
             return Optional.empty();
         }
         return Optional.of(preferredScopes.computeIfAbsent(
-                List.of(scope, own.stream().map(Window::name).toList(), lent.size()),
+                List.of(scope, PassRestrictions.names(own), lent.size()),
                 same -> scope.filter(
                         node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
     }

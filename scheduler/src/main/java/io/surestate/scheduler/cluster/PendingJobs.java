@@ -1,7 +1,9 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobClasses;
+import io.surestate.api.TimeLimits;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.jobclass.ClassRules;
@@ -41,6 +43,8 @@ final class PendingJobs {
         }
     }
 
+    private static final int RECENT_NEEDS_MAX = 1_024;
+
     private final JobQueue queue;
     private final UsageTracker tracker;
     private final Map<String, Entry> byUid = new ConcurrentHashMap<>();
@@ -48,8 +52,10 @@ final class PendingJobs {
     private final Map<Long, Entry> byId = new LinkedHashMap<>();
     private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
     private final Map<LimitedRequest.Key, LimitedRequest> byAccounts = new LinkedHashMap<>();
+    private final Map<JobSpec, JobSpec> recentNeeds = new LinkedHashMap<>();
     private long nextId;
     private long classesCreated;
+    private boolean groups = true;
 
     PendingJobs(JobQueue queue, UsageTracker tracker) {
         this.queue = queue;
@@ -58,6 +64,11 @@ final class PendingJobs {
 
     JobQueue queue() {
         return queue;
+    }
+
+    /** Queues further jobs without a group, so that no pass skips them. */
+    void stopGrouping() {
+        groups = false;
     }
 
     int size() {
@@ -103,7 +114,7 @@ final class PendingJobs {
         RequestClass requests = classes.computeIfAbsent(
                 new RequestClass.Key(
                         job.getTenant(),
-                        JobFacts.needs(job.getSpec()),
+                        shared(JobFacts.needs(job.getSpec())),
                         SuspectNodes.at(job, clusterMillis),
                         rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
                                 ? job.getSpec().getQos()
@@ -116,10 +127,25 @@ final class PendingJobs {
         return new Entry(id, job, requests, limited, alternative);
     }
 
+    /** Returns one instance for equal needs, since caches compare them in each search, and messages are slow to compare. */
+    private JobSpec shared(JobSpec needs) {
+        if (recentNeeds.size() > RECENT_NEEDS_MAX) {
+            recentNeeds.remove(recentNeeds.keySet().iterator().next());
+        }
+        return recentNeeds.computeIfAbsent(needs, first -> first);
+    }
+
     private void enqueue(Entry entry) {
         byId.put(entry.id(), entry);
-        queue.add(JobFacts.queued(entry.id(), entry.job(), entry.requests().request(tracker))
-                .in(entry.accounts().share(), tracker.rules().priority(entry.job())));
+        QueuedJob queued = JobFacts.queued(
+                        entry.id(), entry.job(), entry.requests().request(tracker))
+                .in(entry.accounts().share(), tracker.rules().priority(entry.job()));
+        // A job that fails with its time limit may still start with a lower one, so it is never skipped.
+        if (!groups || TimeLimits.canBeLowered(entry.job().getSpec())) {
+            queue.add(queued);
+        } else {
+            queue.add(queued, entry.limited());
+        }
     }
 
     /** Queues all jobs again, after the classes or the setting for fair share have changed. */

@@ -57,9 +57,7 @@ final class QuotaPlacer {
      * that class.
      */
     Result place(PendingGang gang, QuotaAccounts accounts, TenantUsage usage, NodeScope scope) {
-        if (accounts.limits().isEmpty()
-                && usage.tree().ancestry(accounts.tenant()).stream()
-                        .allMatch(member -> member.max().isEmpty())) {
+        if (accounts.limits().isEmpty() && !usage.tree().hasMaximum(accounts.tenant())) {
             return new Result(scheduler.take(gang, scope), Optional.empty());
         }
         Result first = withinNodeLimits(gang, accounts, usage, scope);

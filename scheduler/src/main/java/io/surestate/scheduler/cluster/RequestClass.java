@@ -1,9 +1,11 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;
@@ -48,6 +50,12 @@ final class RequestClass {
     /** Tells whether any of its tasks takes a whole node. */
     final boolean exclusive;
 
+    /** Counts the tasks and spares of one job. */
+    final int places;
+
+    /** Tells whether its jobs have a fixed size and no spares. */
+    final boolean rigid;
+
     /** Records when the class did not fit the empty cluster. */
     long infeasibleAtInventory = NEVER;
     /** Records when it was last checked against the empty cluster. */
@@ -89,6 +97,8 @@ final class RequestClass {
     RequestClass(Key key, long serial) {
         this.key = key;
         this.serial = serial;
+        this.places = GroupSize.places(key.needs());
+        this.rigid = PendingGang.isRigid(key.needs());
         this.exclusive = JobFacts.isExclusive(key.needs());
     }
 

@@ -1,6 +1,5 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.GroupSize;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
@@ -8,6 +7,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.queue.Capacity;
+import io.surestate.scheduler.queue.JobRange;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
 import io.surestate.scheduler.tenant.FairShare;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Offers the nodes of a cluster as the capacity for one pass of the queue, and collects the plan. {@link PassSearch} finds the placements
@@ -40,6 +41,7 @@ final class SchedulingPass implements Capacity {
     private final PassReservations reservations;
     private final PassRestrictions restrictions;
     private final PassSearch search;
+    private final SkippedJobs skipped;
     private final List<PlannedGang> planned = new ArrayList<>();
     private final Set<String> plannedUids = new LinkedHashSet<>();
 
@@ -61,6 +63,7 @@ final class SchedulingPass implements Capacity {
         this.reservations = new PassReservations(parts, quota, now);
         this.restrictions = new PassRestrictions(tracker, calendar, reservations);
         this.search = new PassSearch(parts, signals, quota, reservations, restrictions);
+        this.skipped = new SkippedJobs(parts, quota, reservations, restrictions, now);
     }
 
     /** Runs the pass. */
@@ -87,6 +90,11 @@ final class SchedulingPass implements Capacity {
     @Override
     public boolean acceptsMore() {
         return !full && (reservations.head().isEmpty() || !open.isEmpty());
+    }
+
+    @Override
+    public Predicate<JobRange> skipped(Object group) {
+        return group instanceof LimitedRequest limited ? skipped.of(limited) : JobRange.NONE;
     }
 
     @Override
@@ -131,8 +139,7 @@ final class SchedulingPass implements Capacity {
                 || restrictions.isBlocked(requests, restrictions.of(requests, job))) {
             return false;
         }
-        full = !planned.isEmpty()
-                && placements + GroupSize.places(requests.key.needs()) > LedgerLimits.PLACEMENTS_PER_PLAN_MAX;
+        full = !planned.isEmpty() && placements + requests.places > LedgerLimits.PLACEMENTS_PER_PLAN_MAX;
         boolean withinBudget = parts.budget().allows(requests);
         if (!full && !withinBudget) {
             parts.budget().skipped();

@@ -1,7 +1,5 @@
 package io.surestate.scheduler.cluster;
 
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +9,7 @@ import java.util.TreeSet;
 
 /** Keeps at most one timer for each job, earliest first. Not thread-safe. */
 final class Timers {
-    record Timer(long time, String uid) {}
+    private record Timer(long time, String uid) {}
 
     private final TreeSet<Timer> byTime =
             new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::uid));
@@ -24,10 +22,6 @@ final class Timers {
         byTime.add(timer);
     }
 
-    Optional<Long> time(String uid) {
-        return Optional.ofNullable(byUid.get(uid)).map(Timer::time);
-    }
-
     void clear(String uid) {
         Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
     }
@@ -35,10 +29,6 @@ final class Timers {
     /** Returns the earliest time, or {@link Long#MAX_VALUE} if there is none. */
     long earliest() {
         return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().time();
-    }
-
-    Collection<Timer> all() {
-        return Collections.unmodifiableSet(byTime);
     }
 
     /** Removes the timers that are due and returns their jobs. */

@@ -28,9 +28,14 @@ public final class Fabric {
     /** Holds each node's position in the order of paths. */
     private final int[] rank;
 
+    private final List<FabricDomain> singleNodes;
+
     private Fabric(List<List<Domain>> paths) {
         nodes = paths.size();
         levels = levels(paths);
+        singleNodes = IntStream.range(0, nodes)
+                .mapToObj(node -> new FabricDomain(NODE, NODE + "=" + node, NodeSet.range(node, node + 1)))
+                .toList();
         for (String level : levels) {
             index(level, paths);
         }
@@ -108,15 +113,16 @@ public final class Fabric {
         if (has(level)) {
             return domains.get(levels.indexOf(level));
         }
-        return IntStream.range(0, level.equals(NODE) ? nodes : 0)
-                .mapToObj(node -> new FabricDomain(NODE, NODE + "=" + node, NodeSet.range(node, node + 1)))
-                .toList();
+        return level.equals(NODE) ? singleNodes : List.of();
     }
 
     /** Returns the domains of a level, cut down to the nodes in a scope. */
     public List<FabricDomain> domains(String level, NodeSet scope) {
         if (scope.size() == nodes) {
             return domains(level);
+        }
+        if (level.equals(NODE) && !has(NODE)) {
+            return scope.stream().mapToObj(singleNodes::get).toList();
         }
         List<FabricDomain> all = domains(level);
         return scope.stream()

@@ -10,6 +10,7 @@ import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -18,9 +19,6 @@ import java.util.stream.Collectors;
  * capacity's thread, and is invalid once the indices change.
  */
 public final class GangSearch {
-    /** Counting the room on this many nodes costs about as much as placing one task and releasing it. */
-    private static final int NODES_COUNTED_PER_TASK = 64;
-
     private final ClusterCapacity capacity;
     private final Placer placer;
     private final Fabric fabric;
@@ -52,6 +50,10 @@ public final class GangSearch {
 
     /** Works like {@link #place}, but does not spend time on a reason. */
     public Optional<List<TaskPlacement>> find(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
+        // On a full cluster, most searches end here.
+        if (!placer.hasCandidates(gang.groups().get(0).shape(), scope)) {
+            return Optional.empty();
+        }
         return whole(gang, scope, consumables)
                 .or(() -> gang.hasSpares() ? whole(gang.withoutSpares(), scope, consumables) : Optional.empty())
                 .or(() -> gang.elastic() ? part(gang, scope, consumables) : Optional.empty());
@@ -68,7 +70,11 @@ public final class GangSearch {
 
     /** Describes the insufficient cluster-wide resources, if any. */
     private static String lacking(GangRequest gang, ClusterConsumables consumables) {
-        return gang.ofCluster().entrySet().stream()
+        Map<String, Long> requests = gang.ofCluster();
+        if (requests.isEmpty()) {
+            return "";
+        }
+        return requests.entrySet().stream()
                 .filter(request -> request.getValue() > consumables.free(request.getKey()))
                 .map(request -> request.getKey() + ": " + request.getValue() + " (free: "
                         + consumables.free(request.getKey()) + " of " + consumables.total(request.getKey()) + ")")
@@ -114,9 +120,13 @@ public final class GangSearch {
     }
 
     private Optional<List<TaskPlacement>> onNodes(GangRequest gang, NodeSet scope) {
-        return scopes(gang, scope).stream()
-                .flatMap(part -> groups(gang, part).stream())
-                .findFirst();
+        for (NodeSet part : scopes(gang, scope)) {
+            Optional<List<TaskPlacement>> tasks = groups(gang, part);
+            if (tasks.isPresent()) {
+                return tasks;
+            }
+        }
+        return Optional.empty();
     }
 
     private List<NodeSet> scopes(GangRequest gang, NodeSet scope) {
@@ -144,22 +154,23 @@ public final class GangSearch {
     }
 
     private Optional<List<ScoredPlacement>> group(GangRequest gang, GroupRequest group, NodeSet scope) {
-        boolean worthCounting = group.places() > 1 && (long) group.places() * NODES_COUNTED_PER_TASK >= scope.size();
-        if (worthCounting && !TaskCapacity.mayHold(capacity, group.shape(), scope, group.places())) {
+        if (group.places() > 1 && !TaskCapacity.mayHold(capacity, group, placer.candidates(group.shape(), scope))) {
             return Optional.empty();
         }
         boolean nothingSaid = group.topology().equals(Topology.getDefaultInstance());
-        if (nothingSaid
-                && (group.places() == 1 || gang.arrangement() == Arrangement.ANY)
-                && scope.size() == capacity.size()) {
-            return anywhere(group);
+        boolean flat = fabric.levels().isEmpty() && gang.arrangement() == Arrangement.NEAR;
+        boolean oneAnywhere = group.places() == 1 && scope.size() == capacity.size();
+        if (nothingSaid && (flat || oneAnywhere || gang.arrangement() == Arrangement.ANY)) {
+            return anywhere(group, scope);
         }
         return new GroupSearch(capacity, placer, fabric, group, scope, gang.arrangement()).in(scope);
     }
 
     /** Places a group without topology constraints, for which only the policy's order matters. */
-    private Optional<List<ScoredPlacement>> anywhere(GroupRequest group) {
-        List<ScoredPlacement> placements = placer.placeUpTo(group.shape(), group.places());
+    private Optional<List<ScoredPlacement>> anywhere(GroupRequest group, NodeSet scope) {
+        List<ScoredPlacement> placements = scope.size() < capacity.size()
+                ? placer.placeUpTo(group.shape(), group.places(), scope)
+                : placer.placeUpTo(group.shape(), group.places());
         if (placements.size() < group.places()) {
             placer.undo(placements);
             return Optional.empty();

@@ -161,7 +161,10 @@ final class GroupSearch {
 
     /** Places tasks round-robin over the domains, up to the maximum per domain. */
     private List<ScoredPlacement> spread(NodeSet scope, Topology topology) {
-        List<FabricDomain> domains = mostFreeFirst(topology.getSpread(), scope);
+        // A node that is a domain of its own gets nothing if the task does not fit there, so it need not be sorted.
+        boolean byNode = topology.getSpread().equals(Fabric.NODE) && !fabric.has(Fabric.NODE);
+        List<FabricDomain> domains =
+                mostFreeFirst(topology.getSpread(), byNode ? placer.candidates(group.shape(), scope) : scope);
         List<ScoredPlacement> placements = new ArrayList<>();
         for (int round = 0; round < Math.max(1, topology.getMaxPerDomain()); round++) {
             for (FabricDomain domain : domains) {

@@ -1,11 +1,13 @@
 package io.surestate.scheduler.gang;
 
+import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.scheduler.capacity.Extent;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
+import io.surestate.scheduler.fabric.Fabric;
 
 /**
  * An upper bound on how many tasks of one shape fit on each node at the time of creation. Fragmentation may make it
@@ -32,11 +34,17 @@ public final class TaskCapacity {
         }
     }
 
-    /** Returns false only if this many tasks cannot fit on these nodes. It stops counting when it has enough. */
-    static boolean mayHold(ClusterCapacity capacity, Shape shape, NodeSet nodes, int tasks) {
+    /** Returns false only if the group cannot fit on these nodes. It stops counting when it has enough. */
+    static boolean mayHold(ClusterCapacity capacity, GroupRequest group, NodeSet nodes) {
+        Topology topology = group.topology();
+        int perNodeMax = topology.getSpread().equals(Fabric.NODE) ? Math.max(1, topology.getMaxPerDomain()) : UNLIMITED;
+        int tasks = group.places();
+        if ((long) perNodeMax * nodes.size() < tasks) {
+            return false;
+        }
         long sum = 0;
         for (int i = 0; i < nodes.size() && sum < tasks; i++) {
-            sum += on(capacity.node(nodes.get(i)), shape);
+            sum += Math.min(perNodeMax, on(capacity.node(nodes.get(i)), group.shape()));
         }
         return sum >= tasks;
     }

@@ -45,6 +45,16 @@ public final class Placer {
         return policy.cacheable() ? at(shape, rankings.of(shape).best(within)) : scan(shape, within);
     }
 
+    /** Leaves out the nodes on which the shape is known not to fit now. If the policy's scores are not cached, it keeps all. */
+    public NodeSet candidates(Shape shape, NodeSet within) {
+        return policy.cacheable() ? rankings.of(shape).fitting(within) : within;
+    }
+
+    /** Returns whether there are any such {@link #candidates}. */
+    public boolean hasCandidates(Shape shape, NodeSet within) {
+        return policy.cacheable() ? rankings.of(shape).fitsAny(within) : within.size() > 0;
+    }
+
     private Optional<ScoredPlacement> at(Shape shape, int node) {
         return node < 0 ? Optional.empty() : on(shape, node);
     }

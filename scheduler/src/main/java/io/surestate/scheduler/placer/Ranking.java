@@ -68,6 +68,22 @@ final class Ranking {
         return chosen;
     }
 
+    /** Returns those of the nodes on which the shape fits. */
+    NodeSet fitting(NodeSet within) {
+        return best() < 0 ? NodeSet.NONE : within.filter(node -> tournament.score(node) != Scorer.UNFIT);
+    }
+
+    /** Returns whether the shape fits on any of the nodes. */
+    boolean fitsAny(NodeSet within) {
+        boolean anywhere = best() >= 0;
+        for (int i = 0; anywhere && i < within.size(); i++) {
+            if (tournament.score(within.get(i)) != Scorer.UNFIT) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void refresh() {
         long changeCount = capacity.changeCount();
         if (capacity.remembers(scoredAtChange)) {

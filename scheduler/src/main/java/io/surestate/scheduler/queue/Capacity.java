@@ -1,6 +1,7 @@
 package io.surestate.scheduler.queue;
 
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The resources that a queue schedules on: a processor count ({@link ProcessorCapacity}) or a cluster with topology. Not
@@ -30,6 +31,14 @@ public interface Capacity {
      *     to jobs that are predicted to end before its start
      */
     Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative);
+
+    /**
+     * Returns a test for the jobs that were added to the queue with this group. It passes only if offering any job in the range, now or later in the pass, would have
+     * no effect. The queue then does not offer them.
+     */
+    default Predicate<JobRange> skipped(Object group) {
+        return JobRange.NONE;
+    }
 
     /** Returns false to end the pass. */
     default boolean acceptsMore() {

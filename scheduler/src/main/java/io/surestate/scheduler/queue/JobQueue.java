@@ -2,7 +2,6 @@ package io.surestate.scheduler.queue;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * The queue of pending jobs under one order and backfill rule, for servers and simulator alike. A pass starts what can
- * start now; it is linear in the pending jobs if any can start, and nearly free otherwise. Not thread-safe. All times
+ * start now; it is linear in the groups of pending jobs, and in the jobs that the capacity does not skip. Not thread-safe. All times
  * have one unit: seconds, unless the caller sets its own starvation limit.
  */
 public final class JobQueue {
@@ -25,6 +24,8 @@ public final class JobQueue {
     private static final long PASSING_DIVISOR = 36;
     /** One pass predicts at most this many of a user's jobs again. They take turns. */
     private static final int REPREDICTED_MAX = 1_024;
+
+    private static final Object NO_GROUP = new Object();
 
     private final QueueOrder order;
     private final Backfill backfill;
@@ -40,6 +41,7 @@ public final class JobQueue {
     private final Set<Integer> usersWithNewHistory = new LinkedHashSet<>();
     private long starvationLimit;
     private long passes;
+    private long offers;
     private Optional<Head> fixedHead = Optional.empty();
 
     /** The first job that does not fit and has a reservation. */
@@ -71,13 +73,23 @@ public final class JobQueue {
         return byId.size();
     }
 
+    /** Counts the jobs that all passes have looked at. */
+    public long offers() {
+        return offers;
+    }
+
     public boolean isEmpty() {
         return byId.isEmpty();
     }
 
     /** Enqueues a job and predicts its run time. */
     public void add(QueuedJob job) {
-        SortedJob entry = new SortedJob(job);
+        add(job, NO_GROUP);
+    }
+
+    /** Enqueues a job with others that a capacity can judge together, by {@link Capacity#skipped}. */
+    public void add(QueuedJob job, Object group) {
+        SortedJob entry = new SortedJob(job, group);
         byId.put(job.id(), entry);
         insert(entry, prediction == Prediction.NONE ? job.predicted() : history.predict(prediction, job));
         if (prediction == Prediction.MEDIAN_RATIO && job.hasUser() && job.hasLimit()) {
@@ -158,7 +170,8 @@ public final class JobQueue {
         long overdueBefore = overdueBefore(now);
         QueueCursor cursor = QueueCursor.inOrder(
                 byPriority.values(),
-                queue -> queue.withPassing(overdueBefore, now - starvationLimit / PASSING_DIVISOR, passes),
+                queue -> queue.withPassing(
+                        overdueBefore, now - starvationLimit / PASSING_DIVISOR, passes, capacity::skipped),
                 overdueBefore,
                 fairShare);
         for (SortedJob entry = cursor.next(); entry != null && capacity.acceptsMore(); entry = cursor.next()) {
@@ -167,6 +180,7 @@ public final class JobQueue {
             if (entry.started) {
                 continue;
             }
+            offers++;
             if (capacity.tryPlace(entry.job)) {
                 start(entry, now, capacity, started);
                 queueOf(entry.job).started(passing, entry.job.submitted() < overdueBefore, now);
@@ -195,9 +209,10 @@ public final class JobQueue {
         if (!more) {
             return;
         }
-        QueueCursor cursor = QueueCursor.forBackfill(byPriority.values(), fairShare);
+        QueueCursor cursor = QueueCursor.forBackfill(byPriority.values(), fairShare, capacity::skipped);
         for (SortedJob entry = cursor.next(); entry != null && more && capacity.acceptsMore(); entry = cursor.next()) {
             QueuedJob job = entry.job;
+            offers++;
             if (!entry.started
                     && job.id() != head.entry().job.id()
                     && backfill.admits(job, now, reservation)
@@ -247,12 +262,7 @@ public final class JobQueue {
         byPriority.values().stream()
                 .flatMap(queues -> queues.values().stream())
                 .filter(queue -> tenants.test(queue.tenant))
-                .forEach(queue -> {
-                    Iterator<SortedJob> entries = queue.inOrder(overdueBefore(now));
-                    for (int i = 0; i < each && entries.hasNext(); i++) {
-                        first.add(entries.next().job);
-                    }
-                });
+                .forEach(queue -> queue.inOrder(overdueBefore(now)).take(each).forEach(entry -> first.add(entry.job)));
         return first;
     }
 

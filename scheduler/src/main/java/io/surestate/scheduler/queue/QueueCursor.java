@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,16 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueCursor {
     private final Iterator<Map<String, TenantQueue>> priorities;
-    private final Function<TenantQueue, Iterator<SortedJob>> jobs;
+    private final Function<TenantQueue, JobCursor> jobs;
     private final long overdueBefore;
     private final PriorityQueue<Position> positions;
+    /** Its tenant advances only at the next call, when more may be known of what can be skipped. */
+    private @Nullable Position last;
 
     /** The next job of one tenant. */
-    private record Position(TenantQueue queue, SortedJob entry, Iterator<SortedJob> rest) {}
+    private record Position(TenantQueue queue, SortedJob entry, JobCursor rest) {}
 
     private QueueCursor(
             Collection<Map<String, TenantQueue>> priorities,
-            Function<TenantQueue, Iterator<SortedJob>> jobs,
+            Function<TenantQueue, JobCursor> jobs,
             long overdueBefore,
             Comparator<String> fairShare,
             Comparator<SortedJob> ties) {
@@ -45,15 +48,18 @@ final class QueueCursor {
      */
     static QueueCursor inOrder(
             Collection<Map<String, TenantQueue>> priorities,
-            Function<TenantQueue, Iterator<SortedJob>> jobs,
+            Function<TenantQueue, JobCursor> jobs,
             long overdueBefore,
             Comparator<String> fairShare) {
         return new QueueCursor(priorities, jobs, overdueBefore, fairShare, SortedJob.BY_ORDER);
     }
 
-    static QueueCursor forBackfill(Collection<Map<String, TenantQueue>> priorities, Comparator<String> fairShare) {
+    static QueueCursor forBackfill(
+            Collection<Map<String, TenantQueue>> priorities,
+            Comparator<String> fairShare,
+            Function<Object, Predicate<JobRange>> skipped) {
         return new QueueCursor(
-                priorities, TenantQueue::inBackfillOrder, Long.MIN_VALUE, fairShare, SortedJob.BY_BACKFILL);
+                priorities, queue -> queue.inBackfillOrder(skipped), Long.MIN_VALUE, fairShare, SortedJob.BY_BACKFILL);
     }
 
     private long starvingSince(Position position) {
@@ -64,20 +70,20 @@ final class QueueCursor {
     /** Returns the next job, or null at the end. */
     @Nullable
     SortedJob next() {
+        if (last != null) {
+            advance(last.queue(), last.rest());
+        }
         while (positions.isEmpty() && priorities.hasNext()) {
             priorities.next().values().forEach(queue -> advance(queue, jobs.apply(queue)));
         }
-        Position first = positions.poll();
-        if (first == null) {
-            return null;
-        }
-        advance(first.queue(), first.rest());
-        return first.entry();
+        last = positions.poll();
+        return last == null ? null : last.entry();
     }
 
-    private void advance(TenantQueue queue, Iterator<SortedJob> rest) {
-        if (rest.hasNext()) {
-            positions.add(new Position(queue, rest.next(), rest));
+    private void advance(TenantQueue queue, JobCursor rest) {
+        SortedJob entry = rest.next();
+        if (entry != null) {
+            positions.add(new Position(queue, entry, rest));
         }
     }
 

@@ -11,6 +11,9 @@ final class SortedJob {
     static final Comparator<SortedJob> BY_BACKFILL =
             (one, other) -> compare(one.backfillKey, other.backfillKey, one, other);
 
+    /** Jobs with an equal group differ only in their times, as far as the capacity is concerned. */
+    final Object group;
+
     QueuedJob job;
     double orderKey;
     double backfillKey;
@@ -19,8 +22,9 @@ final class SortedJob {
     /** Holds the number of the pass that offers the job ahead of overdue ones. It gets no reservation there. */
     long passingIn;
 
-    SortedJob(QueuedJob job) {
+    SortedJob(QueuedJob job, Object group) {
         this.job = job;
+        this.group = group;
     }
 
     private static int compare(double key, double otherKey, SortedJob one, SortedJob other) {

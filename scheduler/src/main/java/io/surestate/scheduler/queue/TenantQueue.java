@@ -1,9 +1,12 @@
 package io.surestate.scheduler.queue;
 
-import java.util.Iterator;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The jobs of one tenant, or of one of its users, at one priority. Not thread-safe. */
 final class TenantQueue {
@@ -19,44 +22,70 @@ final class TenantQueue {
 
     private int passesLeft;
 
-    private final TreeSet<SortedJob> byArrival = new TreeSet<>(SortedJob.BY_ARRIVAL);
-    private final TreeSet<SortedJob> byOrder = new TreeSet<>(SortedJob.BY_ORDER);
-    private final TreeSet<SortedJob> byBackfill;
+    private final boolean backfillsInOrder;
+    private final Map<Object, Group> groups = new LinkedHashMap<>();
+
+    /** Holds the jobs that were added with the same {@link SortedJob#group}. */
+    private final class Group {
+        final JobTree byArrival = new JobTree(SortedJob.BY_ARRIVAL);
+        final JobTree byOrder = new JobTree(SortedJob.BY_ORDER);
+        final JobTree byBackfill = backfillsInOrder ? byOrder : new JobTree(SortedJob.BY_BACKFILL);
+        final List<JobTree> trees =
+                backfillsInOrder ? List.of(byArrival, byOrder) : List.of(byArrival, byOrder, byBackfill);
+    }
 
     /** @param backfillsInOrder whether both keys of each job are equal */
     TenantQueue(String tenant, String share, boolean backfillsInOrder) {
         this.share = share;
         this.tenant = tenant;
-        this.byBackfill = backfillsInOrder ? byOrder : new TreeSet<>(SortedJob.BY_BACKFILL);
+        this.backfillsInOrder = backfillsInOrder;
     }
 
     void add(SortedJob entry) {
-        byArrival.add(entry);
-        byOrder.add(entry);
-        byBackfill.add(entry);
+        groups.computeIfAbsent(entry.group, absent -> new Group()).trees.forEach(tree -> tree.add(entry));
     }
 
     void remove(SortedJob entry) {
-        byArrival.remove(entry);
-        byOrder.remove(entry);
-        byBackfill.remove(entry);
+        Group group = Objects.requireNonNull(groups.get(entry.group));
+        group.trees.forEach(tree -> tree.remove(entry));
+        if (group.byArrival.first() == null) {
+            groups.remove(entry.group);
+        }
     }
 
     boolean isEmpty() {
-        return byArrival.isEmpty();
+        return groups.isEmpty();
+    }
+
+    private SortedJob oldest() {
+        SortedJob oldest = null;
+        for (Group group : groups.values()) {
+            SortedJob first = Objects.requireNonNull(group.byArrival.first()).entry;
+            oldest = oldest == null || SortedJob.BY_ARRIVAL.compare(first, oldest) < 0 ? first : oldest;
+        }
+        return Objects.requireNonNull(oldest);
+    }
+
+    private JobCursor merged(
+            Function<Group, JobTree> tree, Comparator<SortedJob> order, Function<Object, Predicate<JobRange>> skipped) {
+        MergedTrees merged = new MergedTrees(order, skipped);
+        groups.values().forEach(group -> merged.add(tree.apply(group)));
+        return merged;
     }
 
     /** Returns the jobs submitted before {@code overdueBefore}, oldest first, followed by the others in queue order. */
-    Iterator<SortedJob> inOrder(long overdueBefore) {
-        return byArrival.first().job.submitted() >= overdueBefore
-                ? byOrder.iterator()
-                : ordered(overdueBefore).iterator();
+    JobCursor inOrder(long overdueBefore) {
+        return inOrder(oldest(), overdueBefore, any -> JobRange.NONE);
     }
 
-    private Stream<SortedJob> ordered(long overdueBefore) {
-        return Stream.concat(
-                byArrival.stream().takeWhile(entry -> entry.job.submitted() < overdueBefore),
-                byOrder.stream().filter(entry -> entry.job.submitted() >= overdueBefore));
+    private JobCursor inOrder(SortedJob oldest, long overdueBefore, Function<Object, Predicate<JobRange>> skipped) {
+        if (oldest.job.submitted() >= overdueBefore) {
+            return merged(group -> group.byOrder, SortedJob.BY_ORDER, skipped);
+        }
+        Predicate<JobRange> young = range -> range.submittedMin() >= overdueBefore;
+        Predicate<JobRange> overdue = range -> range.submittedMax() < overdueBefore;
+        return merged(group -> group.byArrival, SortedJob.BY_ARRIVAL, group -> young.or(skipped.apply(group)))
+                .then(merged(group -> group.byOrder, SortedJob.BY_ORDER, group -> overdue.or(skipped.apply(group))));
     }
 
     /**
@@ -66,17 +95,19 @@ final class TenantQueue {
      *
      * @param passingSince small jobs may pass only if an overdue job has started since then
      */
-    Iterator<SortedJob> withPassing(long overdueBefore, long passingSince, long pass) {
-        SortedJob oldest = byArrival.first();
+    JobCursor withPassing(
+            long overdueBefore, long passingSince, long pass, Function<Object, Predicate<JobRange>> skipped) {
+        SortedJob oldest = oldest();
+        JobCursor inOrder = inOrder(oldest, overdueBefore, skipped);
         if (oldest.job.submitted() >= overdueBefore || overdueStart < passingSince) {
-            return inOrder(overdueBefore);
+            return inOrder;
         }
-        List<SortedJob> small = byOrder.stream()
-                .limit(passesLeft)
-                .filter(entry -> entry.job.hasLimit() && entry.orderKey < SMALL * oldest.orderKey)
-                .toList();
+        List<SortedJob> small =
+                merged(group -> group.byOrder, SortedJob.BY_ORDER, any -> JobRange.NONE).take(passesLeft).stream()
+                        .filter(entry -> entry.job.hasLimit() && entry.orderKey < SMALL * oldest.orderKey)
+                        .toList();
         small.forEach(entry -> entry.passingIn = pass);
-        return Stream.concat(small.stream(), ordered(overdueBefore)).iterator();
+        return JobCursor.of(small).then(inOrder);
     }
 
     void started(boolean passing, boolean overdue, long now) {
@@ -88,7 +119,7 @@ final class TenantQueue {
         }
     }
 
-    Iterator<SortedJob> inBackfillOrder() {
-        return byBackfill.iterator();
+    JobCursor inBackfillOrder(Function<Object, Predicate<JobRange>> skipped) {
+        return merged(group -> group.byBackfill, SortedJob.BY_BACKFILL, skipped);
     }
 }

@@ -94,6 +94,13 @@ public final class TenantTree {
         return members.containsKey(name) ? path(name).stream().map(this::member).toList() : List.of();
     }
 
+    /** Returns whether the tenant or one of its ancestors has a maximum quota. */
+    public boolean hasMaximum(String name) {
+        Member own = members.get(name);
+        return own != null
+                && own.path().stream().anyMatch(level -> !member(level).max().isEmpty());
+    }
+
     /** Returns the number of tenants that both paths share. */
     public int commonDepth(String one, String other) {
         List<String> others = path(other);

@@ -1,10 +1,7 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.Node;
-import io.surestate.api.v1.PoolPhase;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
@@ -13,7 +10,6 @@ import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,12 +31,8 @@ import java.util.stream.Stream;
 public final class FutureViews {
     private final ClusterState state;
     private final Map<String, List<Allocation>> planned = new LinkedHashMap<>();
-    private final boolean freeFirst;
-    private final List<NodeEntry> nodes;
-    private final List<NodeOffer> unchanged;
-    private final Map<String, Integer> positions = new LinkedHashMap<>();
-
-    private record Version(NodeEntry entry, List<Allocation> planned, Set<String> ended, boolean freeFirst) {}
+    private final List<FutureNode> nodes = new ArrayList<>();
+    private final Map<String, Integer> positions;
 
     /**
      * Prepares the views of one state.
@@ -49,27 +41,47 @@ public final class FutureViews {
      * @param freeFirst whether a gang prefers nodes that are already free, or avoids them as far as it can
      */
     public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst) {
-        this(state, planned, freeFirst, Set.of());
+        this(state, planned, freeFirst, Set.of(), Optional.empty());
     }
 
     /**
      * Prepares views that also have nodes which are not on yet.
      *
      * @param dormant the names of those nodes
+     * @param earlier views of any state, whose work on the nodes that are unchanged since then is reused
      */
-    public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst, Set<String> dormant) {
-        this.freeFirst = freeFirst;
+    public FutureViews(
+            ClusterState state,
+            List<Allocation> planned,
+            boolean freeFirst,
+            Set<String> dormant,
+            Optional<FutureViews> earlier) {
         this.state = state;
         planned.forEach(allocation -> this.planned
                 .computeIfAbsent(allocation.getNode(), node -> new ArrayList<>())
                 .add(allocation));
-        this.nodes = state.nodes().stream()
-                .filter(entry ->
-                        entry.schedulable() || dormant.contains(entry.node().getName()))
-                .map(new ExpectedNodes(state)::next)
-                .toList();
-        this.unchanged = nodes.stream().map(entry -> offer(entry, Set.of())).toList();
-        nodes.forEach(entry -> positions.put(entry.node().getName(), positions.size()));
+        List<FutureNode> known = earlier.map(views -> views.nodes).orElse(List.of());
+        ExpectedNodes expected = new ExpectedNodes(state);
+        boolean sameNames = earlier.isPresent();
+        for (NodeEntry entry : state.nodes()) {
+            FutureNode before = nodes.size() < known.size() ? known.get(nodes.size()) : null;
+            List<Allocation> added = planned.isEmpty()
+                    ? List.of()
+                    : this.planned.getOrDefault(entry.node().getName(), List.of());
+            if (before != null && before.isOf(entry, added, freeFirst)) {
+                nodes.add(before);
+            } else if (entry.schedulable() || dormant.contains(entry.node().getName())) {
+                nodes.add(new FutureNode(expected.next(entry), added, freeFirst));
+                sameNames &= before != null && before.name().equals(entry.node().getName());
+            }
+        }
+        this.positions = sameNames && nodes.size() == known.size() ? earlier.orElseThrow().positions : positions(nodes);
+    }
+
+    private static Map<String, Integer> positions(List<FutureNode> nodes) {
+        Map<String, Integer> positions = new LinkedHashMap<>();
+        nodes.forEach(node -> positions.put(node.name(), positions.size()));
+        return positions;
     }
 
     /**
@@ -78,7 +90,7 @@ public final class FutureViews {
      *
      * @return one more than there are sets, if all of them do not suffice
      */
-    public int fewestEnds(List<JobSpec> requests, List<Supplier<List<Allocation>>> ends) {
+    public int fewestEnds(List<JobSpec> requests, List<? extends Supplier<List<Allocation>>> ends) {
         List<TaskRoom> rooms = requests.stream().map(TaskRoom::new).toList();
         Totals[] free = new Totals[nodes.size()];
         Arrays.fill(free, Totals.NOTHING);
@@ -87,7 +99,7 @@ public final class FutureViews {
             free[node] = free[node].plus(more);
         };
         for (int node = 0; node < free.length; node++) {
-            add.accept(Totals.of(freeAtFirst(nodes.get(node))), node);
+            add.accept(nodes.get(node).free(), node);
         }
         for (int count = 0; count < ends.size(); count++) {
             if (rooms.stream().anyMatch(TaskRoom::suffices)) {
@@ -101,32 +113,15 @@ public final class FutureViews {
         return rooms.stream().anyMatch(TaskRoom::suffices) ? ends.size() : ends.size() + 1;
     }
 
-    private Amounts freeAtFirst(NodeEntry entry) {
-        if (!entry.schedulable()) {
-            return entry.capacity();
-        }
-        boolean settled = !planned.containsKey(entry.node().getName());
-        for (Allocation allocation : entry.allocations()) {
-            settled &= allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND;
-        }
-        return settled ? entry.free() : entry.usableBeside(staying(entry, Set.of()));
-    }
-
-    private List<Allocation> staying(NodeEntry entry, Set<String> ended) {
-        List<Allocation> staying = new ArrayList<>(entry.allocations());
-        staying.addAll(planned.getOrDefault(entry.node().getName(), List.of()));
-        staying.removeIf(allocation -> !stays(allocation, ended));
-        return staying;
-    }
-
     /** Returns the view without these allocations. */
     public PlacementView after(Collection<Allocation> ended) {
         Map<String, Set<String>> byNode = new LinkedHashMap<>();
         ended.forEach(allocation -> byNode.computeIfAbsent(allocation.getNode(), node -> new TreeSet<>())
                 .add(allocation.getId()));
-        List<NodeOffer> offers = new ArrayList<>(unchanged);
-        byNode.forEach((node, ids) ->
-                Optional.ofNullable(positions.get(node)).ifPresent(at -> offers.set(at, offer(nodes.get(at), ids))));
+        List<NodeOffer> offers = new ArrayList<>(nodes.size());
+        nodes.forEach(node -> offers.add(node.unchanged()));
+        byNode.forEach((node, ids) -> Optional.ofNullable(positions.get(node))
+                .ifPresent(at -> offers.set(at, nodes.get(at).after(ids))));
         return new PlacementView(
                 state.revision(),
                 offers,
@@ -139,31 +134,6 @@ public final class FutureViews {
                         planned.values().stream().flatMap(List::stream).toList()));
     }
 
-    private NodeOffer offer(NodeEntry entry, Set<String> ended) {
-        if (!entry.schedulable()) {
-            return PlacementViews.dormantOffer(
-                    entry, PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_STARTING ? 0 : 1);
-        }
-        Node node = entry.node();
-        List<Allocation> added = planned.getOrDefault(node.getName(), List.of());
-        return new NodeOffer(
-                node.getName(),
-                new Version(entry, added, ended, freeFirst),
-                node.getSpec().getDomainsList(),
-                () -> {
-                    List<Allocation> staying = staying(entry, ended);
-                    boolean freeAlready = staying.size() == entry.allocations().size() + added.size();
-                    return PlacementViews.row(entry, entry.usableBeside(staying))
-                            .penalty(freeAlready == freeFirst ? 0 : 1)
-                            .build();
-                });
-    }
-
-    private static boolean stays(Allocation allocation, Set<String> ended) {
-        boolean stopping = allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING;
-        return !stopping && !ended.contains(allocation.getId());
-    }
-
     private ClusterConsumables consumables(Map<String, Set<String>> ended) {
         if (state.meta().getCountablesCount() == 0) {
             return ClusterConsumables.NONE;
@@ -172,7 +142,7 @@ public final class FutureViews {
         Stream.concat(
                         state.takersOfCluster().stream(),
                         planned.values().stream().flatMap(List::stream))
-                .filter(allocation -> stays(allocation, ended.getOrDefault(allocation.getNode(), Set.of())))
+                .filter(allocation -> FutureNode.stays(allocation, ended.getOrDefault(allocation.getNode(), Set.of())))
                 .flatMap(allocation -> allocation.getClaim().getClusterCountablesList().stream())
                 .forEach(consumable -> held.merge(consumable.getName(), consumable.getAmount(), Long::sum));
         return ClusterConsumables.of(state.consumables().offered(Amounts.NOTHING).stream()

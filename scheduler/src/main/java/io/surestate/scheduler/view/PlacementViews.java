@@ -232,8 +232,11 @@ public final class PlacementViews {
     }
 
     private static NodeOffer offer(NodeEntry entry, NodeSignals telemetry, String without, Amounts free) {
+        return offer(entry, telemetry.pressure(entry.node().getName()), telemetry, without, free);
+    }
+
+    static NodeOffer offer(NodeEntry entry, Set<Rule> pressure, NodeSignals telemetry, String without, Amounts free) {
         Node node = entry.node();
-        Set<Rule> pressure = telemetry.pressure(node.getName());
         return new NodeOffer(
                 node.getName(),
                 new Version(entry, pressure, without),

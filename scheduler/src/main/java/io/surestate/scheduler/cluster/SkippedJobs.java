@@ -1,0 +1,78 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.scheduler.queue.JobRange;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.function.Predicate;
+
+/**
+ * Tells the queue which jobs one {@link SchedulingPass} would turn down by what it already knows, so that a pass costs time for each
+ * {@link LimitedRequest} and not for each job. Single use.
+ */
+final class SkippedJobs {
+    private final PassParts parts;
+    private final UsageTracker tracker;
+    private final TenantUsage quota;
+    private final PassReservations reservations;
+    private final PassRestrictions restrictions;
+    private final long now;
+
+    SkippedJobs(
+            PassParts parts,
+            TenantUsage quota,
+            PassReservations reservations,
+            PassRestrictions restrictions,
+            long now) {
+        this.parts = parts;
+        this.tracker = parts.tracker();
+        this.quota = quota;
+        this.reservations = reservations;
+        this.restrictions = restrictions;
+        this.now = now;
+    }
+
+    /** Returns the test for the jobs of one request. */
+    Predicate<JobRange> of(LimitedRequest limited) {
+        boolean backfills = reservations.head().isPresent();
+        if (limited.isKnownHeldBack(tracker, reservations.limitKey(limited.key.accounts()))) {
+            return backfills ? JobRange.ALL : heldBack(limited);
+        }
+        if (!limited.hasPassedIn(quota)) {
+            return JobRange.NONE;
+        }
+        RequestClass requests = limited.key.requests();
+        if (requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
+            return JobRange.ALL;
+        }
+        boolean failed = requests.failedAtRelease() == tracker.releaseCount();
+        if ((backfills || !failed)
+                && parts.budget().exceeded()
+                && !parts.budget().allows(requests)) {
+            return JobRange.ALL;
+        }
+        if (!failed) {
+            return JobRange.NONE;
+        }
+        return backfills ? restrictions.blocked(requests) : range -> isOverQuota(requests, range);
+    }
+
+    /** Before there is a head, a job that a class limit holds back may still reserve its part of that limit. */
+    private Predicate<JobRange> heldBack(LimitedRequest limited) {
+        if (!limited.isKnownHeldBack(tracker, 0) && !reservations.hasAllLimits(limited.key.accounts())) {
+            // A further reservation would have its limits checked again.
+            return JobRange.NONE;
+        }
+        return reservations.isReservable(limited.violation().orElseThrow())
+                ? range -> parts.heads().isTooEarlyForLimits(range.submittedMin(), now)
+                : JobRange.ALL;
+    }
+
+    /** Returns whether the jobs exceed their tenant's maximum, and none of them would reserve quota. */
+    private boolean isOverQuota(RequestClass requests, JobRange range) {
+        return restrictions
+                .failure(requests, range)
+                .flatMap(RequestClass.Failure::violation)
+                .filter(violation -> reservations.hasQuota(violation.tenant())
+                        || parts.heads().isTooEarlyForQuota(requests, range.submittedMin(), now))
+                .isPresent();
+    }
+}

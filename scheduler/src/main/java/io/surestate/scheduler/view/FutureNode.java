@@ -1,0 +1,99 @@
+package io.surestate.scheduler.view;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Offers one node as it will be after some of its allocations have ended. Not thread-safe. */
+final class FutureNode {
+    private final NodeEntry entry;
+    private final List<Allocation> planned;
+    private final boolean freeFirst;
+    private final boolean schedulable;
+    private final NodeOffer unchanged;
+    private @Nullable Totals free;
+
+    private record Version(NodeEntry entry, List<Allocation> planned, Set<String> ended, boolean freeFirst) {}
+
+    FutureNode(NodeEntry entry, List<Allocation> planned, boolean freeFirst) {
+        this.entry = entry;
+        this.planned = planned;
+        this.freeFirst = freeFirst;
+        this.schedulable = entry.schedulable();
+        this.unchanged = after(Set.of());
+    }
+
+    /** Returns whether this is the node that these arguments describe. One that is off also depends on its pool, so it never is. */
+    boolean isOf(NodeEntry other, List<Allocation> otherPlanned, boolean otherFreeFirst) {
+        return schedulable && entry.equals(other) && freeFirst == otherFreeFirst && planned.equals(otherPlanned);
+    }
+
+    String name() {
+        return unchanged.name();
+    }
+
+    /** Returns the offer before any allocation has ended. */
+    NodeOffer unchanged() {
+        return unchanged;
+    }
+
+    /** Returns what is free before any allocation has ended. */
+    Totals free() {
+        if (free == null) {
+            free = Totals.of(freeAmounts());
+        }
+        return free;
+    }
+
+    private Amounts freeAmounts() {
+        if (!schedulable) {
+            return entry.capacity();
+        }
+        boolean settled = planned.isEmpty();
+        for (Allocation allocation : entry.allocations()) {
+            settled &= allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND;
+        }
+        return settled ? entry.free() : entry.usableBeside(staying(Set.of()));
+    }
+
+    /** Returns the offer without the allocations of these ids. */
+    NodeOffer after(Set<String> ended) {
+        if (!schedulable) {
+            return PlacementViews.dormantOffer(
+                    entry, PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_STARTING ? 0 : 1);
+        }
+        Node node = entry.node();
+        return new NodeOffer(
+                node.getName(),
+                new Version(entry, planned, ended, freeFirst),
+                node.getSpec().getDomainsList(),
+                () -> {
+                    List<Allocation> staying = staying(ended);
+                    boolean freeAlready = staying.size() == entry.allocations().size() + planned.size();
+                    return PlacementViews.row(entry, entry.usableBeside(staying))
+                            .penalty(freeAlready == freeFirst ? 0 : 1)
+                            .build();
+                });
+    }
+
+    private List<Allocation> staying(Set<String> ended) {
+        List<Allocation> staying = new ArrayList<>(entry.allocations());
+        staying.addAll(planned);
+        staying.removeIf(allocation -> !stays(allocation, ended));
+        return staying;
+    }
+
+    static boolean stays(Allocation allocation, Set<String> ended) {
+        boolean stopping = allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING;
+        return !stopping && !ended.contains(allocation.getId());
+    }
+}
