@@ -121,6 +121,7 @@ public final class ReplayYear implements Callable<Integer> {
                     8L * gpus[job],
                     (60L << 30) * gpus[job],
                     gpus[job],
+                    false,
                     Optional.empty());
             jobs.add(new RecordedJob(
                     "",

@@ -108,7 +108,7 @@ public final class Diff extends ClusterCommand {
             }
             Recording recording = history.isEmpty() ? past.jobs() : past.jobsIn(Path.of(history));
             try (ProgressLine progress =
-                    ProgressLine.on(context, 2L * recording.jobs().size(), "jobs")) {
+                    ProgressLine.on(context, Rehearsal.steps(recording, present, proposed), "jobs")) {
                 report = new RehearsalReport(
                         Rehearsal.of(recording, present, proposed, progress::step), past.caveats(), diffs);
             }

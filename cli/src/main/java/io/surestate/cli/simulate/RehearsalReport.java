@@ -29,13 +29,14 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
     private static final double TRUSTED_ERROR = 0.1;
 
     String text() {
-        Table table =
-                new Table("JOBS OF", "JOBS", "MEAN WAIT", "95% WAIT", "CPUS USED", "GPUS USED", "REFUSED", "PREEMPTED");
+        Table table = new Table(
+                "JOBS OF", "JOBS", "MEAN WAIT", "NOISE", "95% WAIT", "CPUS USED", "GPUS USED", "REFUSED", "PREEMPTED");
         for (Rehearsal.Effect effect : rehearsal.effects()) {
             table.row(
                     title(effect),
                     effect.today().jobs(),
                     both(effect, figures -> ReplayText.time(figures.meanWait())),
+                    rehearsal.runs() == 1 ? "?" : ReplayText.time(effect.noise()),
                     both(effect, figures -> ReplayText.time(figures.p95Wait())),
                     both(effect, figures -> ReplayText.percent(figures.cpuUtilization())),
                     both(effect, figures -> ReplayText.percent(figures.gpuUtilization())),
@@ -44,6 +45,10 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
         }
         List<String> notes = new ArrayList<>(
                 List.of("each pair is the present / the proposed rules, each over the jobs that it runs", error()));
+        if (rehearsal.runs() > 1) {
+            notes.add("the figures are the means of " + rehearsal.runs()
+                    + " runs; a mean wait that changes by less than its NOISE may do so by chance");
+        }
         notes.addAll(caveats);
         ReplayText.problems(rehearsal.notRunToday().stream())
                 .forEach(problem -> notes.add("also under the present rules, " + problem));
@@ -79,11 +84,11 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
         return note + share + (Math.abs(error) > TRUSTED_ERROR * recorded ? ", so trust only larger changes" : "");
     }
 
-    /** Returns the tenant that has the most jobs refused, or else the one whose mean wait grows most. */
+    /** Returns the tenant that has the most jobs refused, or else the one whose mean wait grows most beyond the noise. */
     private Optional<Rehearsal.Effect> loser() {
         return rehearsal.effects().stream()
-                .filter(effect ->
-                        kind(effect).equals("tenant") && (effect.refused() > 0 || effect.loss() >= NEGLIGIBLE_SECONDS))
+                .filter(effect -> kind(effect).equals("tenant")
+                        && (effect.refused() > 0 || effect.loss() >= Math.max(NEGLIGIBLE_SECONDS, effect.noise())))
                 .max(Comparator.comparingLong(Rehearsal.Effect::refused).thenComparingDouble(Rehearsal.Effect::loss));
     }
 
@@ -124,6 +129,7 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
             writer.write(diff, json);
         }
         json.writeEndArray();
+        json.writeNumberField("runs", rehearsal.runs());
         json.writeNumberField("errorSeconds", rehearsal.errorSeconds());
         json.writeStringField(
                 "losesMost", loser().map(effect -> effect.today().name()).orElse(""));
@@ -138,6 +144,7 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
             json.writeStringField("kind", kind(effect));
             json.writeStringField("name", effect.today().name());
             json.writeNumberField("jobs", effect.today().jobs());
+            json.writeNumberField("noiseSeconds", effect.noise());
             json.writeNumberField("refused", effect.refused());
             json.writeNumberField("preempted", effect.preempted());
             SiteSimulation.figures("recorded", effect.today().recorded(), json);

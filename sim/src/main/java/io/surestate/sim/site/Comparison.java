@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -53,6 +54,27 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
         return lines.stream()
                 .filter(line -> line.kind.equals("all") || !line.name.isEmpty())
                 .toList();
+    }
+
+    /** Returns the first of these lines, with the mean of the replayed figures of all. */
+    static Comparison mean(List<Comparison> runs) {
+        ToDoubleFunction<ToDoubleFunction<Figures>> mean = figure -> runs.stream()
+                .map(Comparison::replayed)
+                .mapToDouble(figure)
+                .average()
+                .orElseThrow();
+        Comparison first = runs.get(0);
+        return new Comparison(
+                first.kind,
+                first.name,
+                first.jobs,
+                first.notRun,
+                first.recorded,
+                new Figures(
+                        mean.applyAsDouble(Figures::meanWait),
+                        mean.applyAsDouble(Figures::p95Wait),
+                        mean.applyAsDouble(Figures::cpuUtilization),
+                        mean.applyAsDouble(Figures::gpuUtilization)));
     }
 
     boolean covers(RecordedJob.Owner owner) {

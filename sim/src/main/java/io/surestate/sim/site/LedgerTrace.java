@@ -11,6 +11,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.learning.JobKind;
@@ -29,12 +30,14 @@ public final class LedgerTrace {
 
     private record Times(long start, long end) {}
 
+    /** Holds when the last attempt of a preempted job began, and how much work it had kept from the earlier ones. */
+    private record Restart(long start, long keptMillis) {}
+
     private final Map<String, RecordedJob> byUid = new TreeMap<>();
     private final Map<String, Times> times = new HashMap<>();
     private final Map<String, Dependencies> dependencies = new HashMap<>();
 
-    /** Holds when the last attempt of each job that was preempted began. */
-    private final Map<String, Long> restarts = new HashMap<>();
+    private final Map<String, Restart> restarts = new HashMap<>();
 
     private final Map<RecordedJob.Owner, RecordedJob.Owner> owners = new HashMap<>();
     private final Map<RecordedJob.Request, RecordedJob.Request> requests = new HashMap<>();
@@ -75,10 +78,13 @@ public final class LedgerTrace {
             return;
         }
         long eligible = Math.max(job.getCreatedMillis(), job.getSpec().getNotBeforeMillis());
-        // The replay repeats a preemption by itself, but not a failure.
-        long lastStart = status.getPreemptions() > 0 ? Math.max(start, status.getAllocatedMillis()) : start;
+        // The replay repeats a preemption by itself, but not a failure. A service runs until it is stopped.
+        long lastStart =
+                status.getPreemptions() > 0 && !isService(job) ? Math.max(start, status.getAllocatedMillis()) : start;
         if (lastStart != start) {
-            restarts.put(job.getUid(), lastStart);
+            // The productive time of a finished job includes its last attempt.
+            long kept = status.getProductiveMillis() - (end == 0 ? 0 : end - lastStart);
+            restarts.put(job.getUid(), new Restart(lastStart, keepsWork(job) ? Math.max(0, kept) : 0));
         }
         byUid.put(
                 job.getUid(),
@@ -118,13 +124,21 @@ public final class LedgerTrace {
 
     /** A job that first started before the window runs at its start if its last attempt had begun, and else only competes. */
     private RecordedJob inWindow(String uid, RecordedJob job, long fromMillis, long endMillis) {
-        long lastStart = restarts.getOrDefault(uid, job.start());
+        Restart restart = restarts.getOrDefault(uid, new Restart(job.start(), 0));
+        long lastStart = restart.start();
         long run = job.started() && job.run() == Recording.UNFINISHED ? endMillis - lastStart : job.run();
         long start = job.start() >= fromMillis ? job.start() : lastStart < fromMillis ? lastStart : 0;
         long satisfied =
                 Math.max(job.eligible(), satisfied(dependencies.getOrDefault(uid, Dependencies.getDefaultInstance())));
         long eligible = job.started() ? Math.min(job.start(), satisfied) : satisfied;
-        return new RecordedJob(job.id(), job.owner(), eligible, start, run, job.withdrawn(), job.request());
+        return new RecordedJob(
+                job.id(),
+                job.owner(),
+                eligible,
+                start,
+                run + (start >= fromMillis ? restart.keptMillis() : 0),
+                job.withdrawn(),
+                job.request());
     }
 
     /** Returns when the dependencies were met, as far as the trace has those jobs. */
@@ -138,6 +152,14 @@ public final class LedgerTrace {
                 })
                 .filter(time -> time != 0);
         return (on.getAny() ? met.min() : met.max()).orElse(0);
+    }
+
+    private static boolean isService(Job job) {
+        return job.hasReplicaOf() || job.getSpec().getType() == JobType.JOB_TYPE_SERVICE;
+    }
+
+    private static boolean keepsWork(Job job) {
+        return isService(job) || job.getSpec().hasCheckpoint() || job.getSpec().hasSavesState();
     }
 
     /** A cancellation and a requeue count as a generation too. */
@@ -192,6 +214,7 @@ public final class LedgerTrace {
                 (millicores + 999) / 1_000,
                 memory,
                 devices,
+                keepsWork(job),
                 Optional.of(spec.build()));
     }
 

@@ -22,9 +22,17 @@ public record RecordedJob(
      * Holds what the whole job had or asked for. Many jobs share one.
      *
      * @param timeLimit is 0 for none, or for that of its partition
+     * @param keepsWork is true if the job goes on where it was after a preemption
      * @param spec is what Surestate's ledger knows beyond the amounts
      */
-    public record Request(long timeLimit, int nodes, long cpus, long memoryBytes, long gpus, Optional<JobSpec> spec) {
+    public record Request(
+            long timeLimit,
+            int nodes,
+            long cpus,
+            long memoryBytes,
+            long gpus,
+            boolean keepsWork,
+            Optional<JobSpec> spec) {
 
         /** Those that need certain nodes go first, and then the largest, since the others fit into what they leave. */
         static final Comparator<Request> HARDEST_FIRST = Comparator.comparing(Request::isSelective)

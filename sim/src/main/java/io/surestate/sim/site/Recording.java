@@ -2,6 +2,7 @@ package io.surestate.sim.site;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * Holds the jobs to replay. Those that started before the window only make its first state, and those that never started only
@@ -44,6 +45,14 @@ public record Recording(List<RecordedJob> jobs, long fromMillis, long toMillis) 
                 })
                 .sorted(Comparator.comparingLong(RecordedJob::eligible))
                 .toList();
+    }
+
+    /** Returns the recording with each job that starts within the window up to half a percent shorter or longer. */
+    Recording varied(RandomGenerator random) {
+        List<RecordedJob> varied = jobs.stream()
+                .map(job -> ranBefore(job) ? job : job.running(Math.round(job.run() * random.nextDouble(0.995, 1.005))))
+                .toList();
+        return new Recording(varied, fromMillis, toMillis);
     }
 
     public boolean counts(RecordedJob job) {

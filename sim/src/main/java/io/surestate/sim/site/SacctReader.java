@@ -124,7 +124,13 @@ final class SacctReader {
                         .sum());
         return requests.computeIfAbsent(
                 new RecordedJob.Request(
-                        timeLimit(row), (int) nodes, cpus, amount(row, column, tres, "mem"), gpus, Optional.empty()),
+                        timeLimit(row),
+                        (int) nodes,
+                        cpus,
+                        amount(row, column, tres, "mem"),
+                        gpus,
+                        false,
+                        Optional.empty()),
                 first -> first);
     }
 

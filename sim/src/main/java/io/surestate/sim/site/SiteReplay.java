@@ -34,7 +34,7 @@ import java.util.SplittableRandom;
 /**
  * Replays recorded jobs on the servers' admission, scheduler and state machine. It starts with the jobs that ran and waited at the
  * start of the window. A job arrives when it became eligible, and runs as long as it did; if it is preempted, it starts from the
- * beginning. Single use.
+ * beginning, unless it keeps its work. Single use.
  */
 public final class SiteReplay {
 
@@ -56,6 +56,10 @@ public final class SiteReplay {
             new PriorityQueue<>(Comparator.comparingLong(End::time).thenComparing(End::uid));
     private final Map<String, ReplayedJob> live = new LinkedHashMap<>();
     private final Map<String, End> running = new HashMap<>();
+
+    /** Holds for how long each preempted job that keeps its work has run. */
+    private final Map<String, Long> keptMillis = new HashMap<>();
+
     private final List<ReplayedJob> done = new ArrayList<>();
     private final Progress progress;
     private long fromMillis;
@@ -231,14 +235,24 @@ public final class SiteReplay {
     }
 
     private void committing(Plan plan) {
-        scheduler.victims(plan).forEach(victim -> running.remove(victim.getUid()));
         long now = cluster.timeMillis();
+        for (Job victim : scheduler.victims(plan)) {
+            ReplayedJob job = Objects.requireNonNull(live.get(victim.getUid()));
+            if (running.remove(victim.getUid()) != null
+                    && job.recorded().request().keepsWork()) {
+                keptMillis.put(victim.getUid(), now - job.lastStart());
+            }
+        }
         for (GangPlacement gang : plan.getGangsList()) {
             if (gang.getPlacementsCount() > 0 && !running.containsKey(gang.getJobUid())) {
                 ReplayedJob job = Objects.requireNonNull(live.get(gang.getJobUid()));
                 boolean resumes =
                         !job.ran() && job.recorded().started() && job.recorded().start() < fromMillis;
-                long start = resumes ? now - (fromMillis - job.recorded().start()) : now;
+                long start = now
+                        - (resumes
+                                ? fromMillis - job.recorded().start()
+                                : keptMillis.getOrDefault(gang.getJobUid(), 0L));
+                keptMillis.remove(gang.getJobUid());
                 live.put(gang.getJobUid(), job.startedAt(start));
                 End end = new End(start + job.recorded().run(), now, gang.getJobUid());
                 running.put(end.uid(), end);

@@ -2,6 +2,7 @@ package io.surestate.sim.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
 
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ArrayElement;
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays small histories of the ledger on two nodes with eight GPUs each. Times are in minutes. */
@@ -247,7 +249,7 @@ class LedgerReplayTest {
 
         Rehearsal rehearsal = rehearse("tenant: {name: speech, guaranteed: {devices: {gpu: 8}}}");
 
-        assertThat(rehearsal.errorSeconds()).isZero();
+        assertThat(rehearsal.errorSeconds()).isCloseTo(0, within(10.0));
         assertThat(ids(rehearsal.preempted())).containsExactly("lab/younger");
         assertThat(rehearsal.preempted().get(0).lastStart()).isEqualTo(at(30));
         assertThat(rehearsal.refused()).isEmpty();
@@ -262,6 +264,47 @@ class LedgerReplayTest {
         job("speech/urgent", 20, 21, 30).setCreatedMillis(at(20) + 100);
 
         assertThat(starts(site())).containsEntry("speech/urgent", 20);
+    }
+
+    @Test
+    void aWaitThatChanceDecidesShowsAsNoise() {
+        // The node that is free first takes the long job, for which the picky one then may have to wait.
+        needs("A100", job("lab/left", 1, 1, 100));
+        needs("H100", job("lab/right", 1, 1, 100));
+        job("lab/long", 2, 100, 600).getSpecBuilder().setPriority(1);
+        needs("H100", job("speech/picky", 3, 100, 110));
+        Site larger = site().withNodesLike("h100", 2);
+
+        Rehearsal.Effect chancy = Rehearsal.of(recording(), site(), larger, Progress.unseen())
+                .effects()
+                .get(0);
+        Rehearsal.Effect unchanged = rehearse("").effects().get(0);
+
+        assertThat(chancy.noise()).isGreaterThan(600);
+        assertThat(unchanged.noise()).isZero();
+        assertThat(unchanged.loss()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"batch, 80", "checkpoints, 100", "service, 110"})
+    void aPreemptedJobTakesItsNodesAsLongAsItDid(String kind, int next) {
+        rules = "tenant: {name: speech, guaranteed: {devices: {gpu: 8}}}";
+        Job.Builder victim = gang("lab/victim", 1, 1, 100);
+        victim.getStatusBuilder()
+                .setAttempt(2)
+                .setPreemptions(1)
+                .setAllocatedMillis(at(70))
+                .setProductiveMillis(89 * MINUTE);
+        if (kind.equals("service")) {
+            victim.getSpecBuilder().setType(JobType.JOB_TYPE_SERVICE);
+        } else if (kind.equals("checkpoints")) {
+            victim.getSpecBuilder().getCheckpointBuilder().setIntervalMillis(MINUTE);
+        }
+        job("speech/urgent", 60, 60, 70);
+        job("lab/next", 80, 100, 110);
+
+        // A batch job needs only its last 30 minutes, and the ten for which the service was away count as run time.
+        assertThat(starts(site())).containsEntry("lab/next", next);
     }
 
     @Test
