@@ -41,7 +41,7 @@ await() {
 }
 
 # start_cluster NODES: one server, and agents that each report 192 cores and 8 GPUs. Limits are enforced only if the
-# variable CGROUPS is set, and jobs then run as nobody.
+# variable CGROUPS is set, and jobs then run as nobody. The array gpu_models may name the model of each node, from index 1.
 start_cluster() {
   local node gpu isolation="controlGroups: 'OFF'"
   mkdir -p "$work/sys/devices/system/cpu"
@@ -54,7 +54,7 @@ start_cluster() {
     {
       printf '#!/bin/sh\ncat <<END\ndevices:\n'
       for gpu in {0..7}; do
-        echo "- {ordinal: $gpu, kind: GPU, vendor: NVIDIA, model: H100, hardwareId: GPU-$node-$gpu, numaNode: -1}"
+        echo "- {ordinal: $gpu, kind: GPU, vendor: NVIDIA, model: ${gpu_models[node]:-H100}, hardwareId: GPU-$node-$gpu, numaNode: -1}"
       done
       echo END
     } >"$work/gpus-$node"
