@@ -4,6 +4,7 @@ import io.surestate.client.scheduler.Round;
 import io.surestate.client.scheduler.Scheduler;
 import io.surestate.client.scheduler.Task;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** Best fit: each task goes to the node on which it leaves the least CPU and GPUs free. */
@@ -19,15 +20,18 @@ public class BestFit {
                 round.placeBuiltin(job);
                 continue;
             }
-            for (Task task : job.tasks()) {
+            // The minimum of an elastic job comes first.
+            List<Task> tasks = job.tasks().stream().sorted(Comparator.comparing(Task::optional)).toList();
+            for (Task task : tasks) {
                 Optional<Node> best = round.nodes().stream()
                         .filter(node -> node.fits(task))
                         .min(Comparator.comparingDouble(BestFit::unused));
-                if (best.isEmpty()) {
+                if (best.isPresent()) {
+                    round.place(task, best.get());
+                } else if (!task.optional()) {
                     round.leavePending(job, "no node has room");
                     break;
                 }
-                round.place(task, best.get());
             }
         }
     }

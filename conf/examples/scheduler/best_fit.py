@@ -13,12 +13,13 @@ def schedule(round: Round) -> None:
         if job.needs_builtin:  # topology rules, licenses and the like
             round.place_builtin(job)
             continue
-        for task in job.tasks:
+        for task in sorted(job.tasks, key=lambda task: task.optional):  # an elastic job's minimum first
             nodes = [node for node in round.nodes if node.fits(task)]
-            if not nodes:
+            if nodes:
+                round.place(task, min(nodes, key=unused))
+            elif not task.optional:
                 round.leave_pending(job, "no node has room")
                 break
-            round.place(task, min(nodes, key=unused))
 
 
 run("best-fit", schedule)

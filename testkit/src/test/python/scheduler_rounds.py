@@ -1,9 +1,11 @@
 """What a round of the Python library sees and decides, without a cluster. RoundTest does the same in Java."""
 
 import unittest
+import warnings
 
 from surestate.scheduler import message
 from surestate.scheduler._cache import Cache
+from surestate.scheduler._health import Health
 from surestate.scheduler._round import run_round
 
 
@@ -119,6 +121,91 @@ class Rounds(unittest.TestCase):
         job = self.job("a", {})
         self.decide(lambda round: round.place_builtin(job, round.nodes * 2), job)
         self.assertEqual(list(self.asked[0].nodes), ["n"])
+
+    def running(self, uid, *ordinals, scheduler="mine", **status):
+        self.tell(job={"uid": uid, "spec": {"scheduler": scheduler}, "status": {"phase": "JOB_PHASE_RUNNING", **status}})
+        held = {"id": uid, "node": "n", "state": "ALLOCATION_STATE_BOUND", "task": {"job_uid": uid}}
+        self.tell(allocation={**held, "claim": gpus(*ordinals)})
+
+    def test_only_the_victims_whose_resources_are_taken_are_evicted(self):
+        self.running("a", 0, 1)
+        self.running("b", 2, 3)
+        job = self.job("c", {})
+
+        def schedule(round):
+            for victim in round.preemptible:
+                round.preempt(victim, "for\nc")
+            round.place(job.tasks[0], round.nodes[0])
+            self.assertEqual([round.reprieve(victim) for victim in round.preemptible], [False, True])
+            self.assertEqual(round.nodes[0].device_milli, 1000)
+
+        eviction, gang = self.decide(schedule, job)
+        self.assertEqual([(one.allocation.id, one.reason) for one in eviction.evictions], [("a", "for c")])
+        self.assertTrue(gang.nominate)
+        self.assertEqual([one.uid for one in self.cache.running()], ["b"])
+        self.assertEqual(self.free().device_milli, 0)
+
+    def test_a_victim_frees_no_quarantined_device_and_the_placer_knows_it(self):
+        self.running("a", 0, 1, 2, 3)
+        self.node(quarantined=[{"ordinal": 0}])
+        job = self.job("b", {})
+
+        def schedule(round):
+            round.place_builtin(job)
+            round.preempt(round.preemptible[0])
+            self.assertEqual(round.nodes[0].device_milli, 3000)
+            round.place_builtin(job)
+
+        self.decide(schedule, job)
+        self.assertEqual([len(one.assumed) for one in self.asked], [0, 1])
+
+    def test_the_jobs_of_other_schedulers_are_seen_and_not_preempted(self):
+        self.running("a", 0, 1, scheduler="default")
+
+        def schedule(round):
+            self.assertEqual(([job.device_milli for job in round.running_jobs], round.preemptible), ([2000], []))
+            round.preempt(round.running_jobs[0])
+
+        with self.assertRaisesRegex(ValueError, "one of round.preemptible"):
+            self.decide(schedule)
+
+    def test_times_span_attempts_and_both_clocks(self):
+        self.running("a", 0, earlier_attempts_millis=300, allocated_cluster_millis=900)
+        self.cache.jobs["a"].created_millis = 72_100
+        self.cache.clock.now_millis, self.cache.clock.wall_offset_millis = 1000, 72_000
+        (job,) = self.cache.running()
+        self.assertEqual((job.run_millis, job.waited_millis), (400, 500))
+
+    def test_the_earliest_timer_of_the_last_round_counts(self):
+        self.decide(lambda round: [round.wake_after(millis) for millis in (30, 10.5, 20)])
+        self.assertEqual(self.cache.clock.wake_millis, 11)
+        self.decide(lambda round: None)
+        self.assertEqual(self.cache.clock.wake_millis, 0)
+        for millis in -1, float("nan"), float("inf"):
+            with self.assertRaisesRegex(ValueError, "0 to a year"):
+                self.decide(lambda round: round.wake_after(millis))
+
+    def test_a_change_of_a_node_ends_with_the_round(self):
+        for change in "node.device_milli = 0", "node.devices[0] = 0", "node.cores.clear()", "node.allocations.append(1)":
+            self.decide(lambda round: exec(change, {"node": round.nodes[0]}))
+            node = self.free()
+            self.assertEqual((node.device_milli, node.devices[0], len(node.cores), node.allocations), (4000, 1000, 2, []))
+
+    def test_returned_placements_are_warned_of(self):
+        job = self.job("a", {})
+        with self.assertWarnsRegex(UserWarning, "returns is ignored"):
+            self.decide(lambda round: [(job.tasks[0], round.nodes[0])], job)
+        with warnings.catch_warnings():
+            warnings.simplefilter("error")
+            self.decide(lambda round: [round.place_builtin(job)], job)
+
+    def test_a_copy_that_hangs_yields_and_names_its_jobs_once(self):
+        health = Health()
+        health.begin(["a"], 100)
+        self.assertEqual((health.is_healthy(159), health.stalled_jobs(159)), (True, ()))
+        self.assertEqual((health.is_healthy(160), health.stalled_jobs(160), health.stalled_jobs(161)), (False, ["a"], ()))
+        health.end(False, 170)
+        self.assertTrue(health.is_healthy(170))
 
 
 unittest.main()

@@ -12,6 +12,7 @@ from ._jobs import PendingJob, Task
 from ._nodes import Node
 from ._proto import message
 from ._round import Round
+from ._running import RunningJob
 from ._scheduler import Scheduler, run
 
-__all__ = ["Connection", "Node", "PendingJob", "Round", "Scheduler", "Task", "message", "run"]
+__all__ = ["Connection", "Node", "PendingJob", "Round", "RunningJob", "Scheduler", "Task", "message", "run"]

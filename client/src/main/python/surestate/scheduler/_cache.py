@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from . import _filters
+from ._clock import Clock
 from ._jobs import RUNNING, PendingJob, is_schedulable, version
 from ._nodes import Hardware, Node
 from ._proto import Message, enum
+from ._running import RunningJob
 
 _BOUND = enum("ALLOCATION_STATE_BOUND")
 
@@ -15,16 +17,21 @@ _BOUND = enum("ALLOCATION_STATE_BOUND")
 class Cache:
     """Not thread-safe. With a tenant, only its jobs are the scheduler's."""
 
-    def __init__(self, scheduler: str, tenant: str = "") -> None:
+    def __init__(self, scheduler: str, tenant: str = "", clock: Clock | None = None) -> None:
+        self.clock = clock or Clock()
         self.scheduler = scheduler
         self.revision = 0
         self.jobs: dict[str, Message] = {}
         # The scheduler's jobs that are schedulable or must move.
         self.waiting: dict[str, PendingJob] = {}
+        # The gangs that are sent, by the uid of the job that they place or preempt.
         self.assumed: dict[str, Message] = {}
         self._tenant = tenant
         self._hardware: dict[str, Hardware] = {}
         self._allocations: dict[str, dict[str, Message]] = {}
+        # The bound allocations by the uid of their job, and the jobs that have not changed since a round saw them.
+        self._bound: dict[str, dict[str, Message]] = {}
+        self._running: dict[str, RunningJob] = {}
         self._draining: set[str] = set()
         self._nodes: dict[str, Node] = {}
         self._stale: set[str] = set()
@@ -45,13 +52,16 @@ class Cache:
                 self._stale.add(event.node.name)
             elif kind == "node_removed":
                 self._hardware.pop(event.node_removed, None)
-                self._allocations.pop(event.node_removed, None)
+                for allocation in self._allocations.pop(event.node_removed, {}).values():
+                    self._index(allocation, False)
                 self._stale.add(event.node_removed)
             elif kind == "allocation":
                 self._allocations.setdefault(event.allocation.node, {})[event.allocation.id] = event.allocation
+                self._index(event.allocation, event.allocation.state == _BOUND)
                 self._stale.add(event.allocation.node)
             elif kind == "allocation_released":
                 self._allocations.get(event.allocation_released.node, {}).pop(event.allocation_released.id, None)
+                self._index(event.allocation_released, False)
                 self._stale.add(event.allocation_released.node)
             else:
                 continue
@@ -81,12 +91,23 @@ class Cache:
             self._nodes = dict(sorted(self._nodes.items()))
         return self._nodes
 
+    def running(self) -> list[RunningJob]:
+        """The jobs of all schedulers that run and are not being preempted or moved, the oldest first."""
+        running = []
+        for uid in sorted(self._bound):
+            job = self.jobs.get(uid)
+            if job is not None and job.status.phase == RUNNING and uid not in self.assumed:
+                if uid not in self._running:
+                    self._running[uid] = RunningJob(job, self._bound[uid].values(), self.clock)
+                running.append(self._running[uid])
+        return running
+
     def touch(self, node: str) -> None:
         self._stale.add(node)
 
-    def assume(self, gang: Message) -> None:
+    def assume(self, uid: str, gang: Message) -> None:
         """Its resources count as taken until its job changes, which a commit does in the same revision."""
-        self.assumed[gang.job_uid] = gang
+        self.assumed[uid] = gang
         self._stale.update(placement.node for placement in gang.placements)
 
     def unassume(self, uid: str) -> None:
@@ -100,25 +121,37 @@ class Cache:
         for name in sorted(self._draining):
             for allocation in self._allocations.get(name, {}).values():
                 job = self.jobs.get(allocation.task.job_uid)
-                if allocation.state == _BOUND and job is not None and job.status.phase == RUNNING and self._is_own(job):
+                if allocation.state == _BOUND and job is not None and job.status.phase == RUNNING and self.is_own(job):
                     leaving.setdefault(job.uid, []).append(allocation)
                     if job.uid not in self.waiting:
-                        self.waiting[job.uid] = PendingJob(job)
+                        self.waiting[job.uid] = PendingJob(job, self.clock)
         return leaving
 
-    def _is_own(self, job: Message) -> bool:
+    def is_own(self, job: Message) -> bool:
         return job.spec.scheduler == self.scheduler and self._tenant in ("", job.tenant)
+
+    def _index(self, allocation: Message, bound: bool) -> None:
+        uid = allocation.task.job_uid
+        self._running.pop(uid, None)
+        if bound and uid:
+            self._bound.setdefault(uid, {})[allocation.id] = allocation
+        elif uid in self._bound:
+            self._bound[uid].pop(allocation.id, None)
+            if not self._bound[uid]:
+                del self._bound[uid]
 
     def _put_job(self, job: Message) -> None:
         self.jobs[job.uid] = job
+        self._running.pop(job.uid, None)
         known = self.waiting.get(job.uid)
         if known and version(known.message) == version(job) and (known.moving or is_schedulable(job)):
             known.message = job
             return
         self._forget(job.uid)
-        if self._is_own(job) and is_schedulable(job):
-            self.waiting[job.uid] = PendingJob(job)
+        if self.is_own(job) and is_schedulable(job):
+            self.waiting[job.uid] = PendingJob(job, self.clock)
 
     def _forget(self, uid: str) -> None:
         self.waiting.pop(uid, None)
+        self._running.pop(uid, None)
         self.unassume(uid)

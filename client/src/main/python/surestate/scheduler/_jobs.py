@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from ._clock import Clock
 from ._proto import Message, enum, message
 
 WHOLE = 1000
@@ -29,12 +30,14 @@ class Task:
 
     group: its TaskGroup message. index: its place in that group.
     cpu_milli, memory_bytes: what it requests. device_milli: all its devices, in thousandths.
+    optional: whether its elastic group can start without it.
     """
 
     def __init__(self, job: PendingJob, group: Message, index: int, shape: bytes) -> None:
         self.job = job
         self.group = group
         self.index = index
+        self.optional: bool = 0 < group.min_count <= index
         self.cpu_milli: int = group.resources.cpu_millicores
         self.memory_bytes: int = group.resources.memory_bytes
         self.device_milli: int = sum(one.count * (one.share_milli or WHOLE) for one in group.resources.devices)
@@ -45,12 +48,13 @@ class Task:
 class PendingJob:
     """A job that waits for a placement. message is its Job message."""
 
-    def __init__(self, job: Message) -> None:
+    def __init__(self, job: Message, clock: Clock) -> None:
         self.message = job
         self.uid: str = job.uid
         self.name: str = job.name
         self.tenant: str = job.tenant
         self.priority: int = job.spec.priority
+        self._clock = clock
         # What the library remembers, until the job has another version.
         self._reason: str = job.status.scheduler_reason
         self._report_at = 0.0
@@ -63,6 +67,31 @@ class PendingJob:
     def moving(self) -> bool:
         """Whether it runs, and must leave a draining node."""
         return bool(self.message.status.phase == RUNNING)
+
+    @property
+    def run_millis(self) -> int:
+        """For how long it has had resources, in all its attempts."""
+        return self._clock.run_millis(self.message)
+
+    @property
+    def waited_millis(self) -> int:
+        """The rest of the time since it was submitted."""
+        return self._clock.waited_millis(self.message)
+
+    @cached_property
+    def cpu_milli(self) -> int:
+        """What its tasks request together."""
+        return sum(task.cpu_milli for task in self.tasks)
+
+    @cached_property
+    def memory_bytes(self) -> int:
+        """What its tasks request together."""
+        return sum(task.memory_bytes for task in self.tasks)
+
+    @cached_property
+    def device_milli(self) -> int:
+        """What its tasks request together."""
+        return sum(task.device_milli for task in self.tasks)
 
     @cached_property
     def tasks(self) -> list[Task]:

@@ -39,12 +39,12 @@ class Lease:
     def is_active(self) -> bool:
         return time.monotonic() < self._active_until
 
-    def keep(self, stopped: threading.Event, activated: Callable[[], None]) -> None:
+    def keep(self, stopped: threading.Event, activated: Callable[[], None], healthy: Callable[[], bool]) -> None:
         told = ""
         while not stopped.is_set():
             was_active = self.is_active()
             try:
-                state = self._renew()
+                state = self._renew() if healthy() else self._lapse()
             except SurestateError as error:
                 if not error.retryable:
                     raise
@@ -55,6 +55,10 @@ class Lease:
             if self.is_active() and not was_active:
                 activated()
             stopped.wait(_RENEW_SECONDS)
+
+    def _lapse(self) -> str:
+        self._granted = False
+        return "stands by, because its function hangs or keeps failing"
 
     def _renew(self) -> str:
         if not self.identified.is_set():

@@ -46,7 +46,7 @@ class Hardware:
 
 
 class Node:
-    """A node that takes tasks, with what is free on it after the placements so far. Read it, and change nothing.
+    """A node that takes tasks, with what is free on it after the placements so far. A change of it ends with the round.
 
     cpu_milli, device_milli: of all cores and devices, in thousandths. memory_bytes: of its memory.
     cores, devices: the free thousandths of each, by id and by ordinal.
@@ -60,8 +60,10 @@ class Node:
         "cpu_milli",
         "memory_bytes",
         "device_milli",
-        "cores",
         "devices",
+        "_cores",
+        "_cores_read",
+        "_counted",
         "_hardware",
         "_whole_cores",
         "_fraction_max",
@@ -75,7 +77,8 @@ class Node:
         self.cpu_milli = 0
         self.device_milli = 0
         self.memory_bytes: int = self.message.spec.memory_bytes
-        self.cores = dict(hardware.cores)
+        self._cores = dict(hardware.cores)
+        self._cores_read = False
         self.devices = dict.fromkeys(hardware.devices, WHOLE)
         self._hardware = hardware
         self._whole_cores = 0
@@ -85,6 +88,15 @@ class Node:
         if len(claims) < len(self.allocations):
             claims.append(_in_transition(self.allocations))
         self._add(claims, -1)
+
+    @property
+    def cores(self) -> dict[int, int]:
+        self._cores_read = True
+        return self._cores
+
+    @cores.setter
+    def cores(self, cores: dict[int, int]) -> None:
+        self._cores, self._cores_read = cores, True
 
     def fits(self, task: Task) -> bool:
         """Whether Round.place can put the task here. It heeds node selectors, pools and classes, but no topology."""
@@ -110,9 +122,9 @@ class Node:
     def _choose_cores(self, milli: int) -> dict[int, int]:
         """A fraction goes to the fullest core that has room, so that whole cores stay whole."""
         count, fraction = divmod(milli, WHOLE)
-        chosen = dict.fromkeys(sorted(core for core, free in self.cores.items() if free == WHOLE)[:count], WHOLE)
+        chosen = dict.fromkeys(sorted(core for core, free in self._cores.items() if free == WHOLE)[:count], WHOLE)
         if fraction:
-            room = [(free, core) for core, free in self.cores.items() if free >= fraction and core not in chosen]
+            room = [(free, core) for core, free in self._cores.items() if free >= fraction and core not in chosen]
             chosen[min(room)[1]] = fraction
         return chosen
 
@@ -138,17 +150,34 @@ class Node:
         for claim in claims:
             self.memory_bytes += sign * claim.memory_bytes
             for core in claim.cores:
-                if core.core_id in self.cores:
-                    self.cores[core.core_id] += sign * core.milli
+                if core.core_id in self._cores:
+                    self._cores[core.core_id] += sign * core.milli
             for device in claim.devices:
                 if device.ordinal in self.devices:
                     self.devices[device.ordinal] += sign * device.milli
-        cores = [free for free in self.cores.values() if free > 0]
+        cores = [free for free in self._cores.values() if free > 0]
         self.cpu_milli = sum(cores)
         self._whole_cores = cores.count(WHOLE)
         self._fraction_max = max([free for free in cores if free < WHOLE], default=0)
         self.device_milli = sum([free for free in self.devices.values() if free > 0])
         self._fits.clear()
+        amounts = self.name, self.cpu_milli, self.memory_bytes, self.device_milli
+        self._counted = (*amounts, dict(self.devices), list(self.allocations)), dict(self._cores)
+
+    def _was_changed(self) -> bool:
+        """Whether the function has written to it. Cores are many, so they are compared only after a read."""
+        fields, cores = self._counted
+        read, self._cores_read = self._cores_read, False
+        now = self.name, self.cpu_milli, self.memory_bytes, self.device_milli, self.devices, self.allocations
+        return now != fields or (read and self._cores != cores)
+
+    def _lacks(self, claim: Message) -> bool:
+        """Whether more is taken of something in the claim than the node has."""
+        return (
+            (claim.memory_bytes > 0 and self.memory_bytes < 0)
+            or any(self._cores.get(core.core_id, 0) < 0 for core in claim.cores)
+            or any(self.devices.get(device.ordinal, 0) < 0 for device in claim.devices)
+        )
 
 
 def _in_transition(allocations: list[Message]) -> Message:

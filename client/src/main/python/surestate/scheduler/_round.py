@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 import inspect
+import math
+import re
+import warnings
 from collections.abc import Callable, Collection, Iterable, Sequence
+from functools import cached_property
 
 from .._errors import SurestateError
 from ._cache import Cache
 from ._jobs import RUNNING, PendingJob, Task, is_builtin_only
 from ._nodes import Node
 from ._proto import Message, enum, message
+from ._running import RunningJob
 
 _BOUND = enum("ALLOCATION_STATE_BOUND")
 _ASSUMED_MAX = 10_000
+_REASON_CHARS_MAX = 500
+_TIMER_MILLIS_MAX = 366 * 24 * 3_600_000
 
 # Answers a PlaceGangRequest.
 Placer = Callable[[Message], Message]
@@ -36,6 +43,8 @@ class Round:
         self._offered = set(jobs)
         self._placed: dict[PendingJob, dict[tuple[str, int], Message]] = {}
         self._reasons: dict[PendingJob, str] = {}
+        self._victims: dict[RunningJob, str] = {}
+        self._moves = any(job.moving for job in jobs)
         # The placer's reasons by request, until resources are given back; and its failure.
         self._misfits: dict[object, str] = {}
         self._failure = ""
@@ -46,6 +55,20 @@ class Round:
         return [
             job for job in self._cache.jobs.values() if job.status.phase == RUNNING and not job.status.HasField("array")
         ]
+
+    @cached_property
+    def running_jobs(self) -> list[RunningJob]:
+        """The jobs of all schedulers that ran when the round began, by age."""
+        return self._cache.running()
+
+    @cached_property
+    def preemptible(self) -> list[RunningJob]:
+        """Those of them that are this scheduler's. A round in which a job moves has none."""
+        return list(self._own)
+
+    @cached_property
+    def _own(self) -> dict[RunningJob, None]:
+        return {job: None for job in self._cache.running() if self._cache.is_own(job.message) and not self._moves}
 
     def place(self, task: Task, node: Node, devices: Collection[int] | None = None) -> None:
         """Gives the task cores, memory and devices of a node that it fits, and deducts them.
@@ -79,12 +102,50 @@ class Round:
     def leave_pending(self, job: PendingJob, reason: str) -> None:
         """Gives back what the job's tasks have got in this round, and tells its owner why it waits."""
         self._require_offered(job)
-        if not isinstance(reason, str):
-            raise TypeError(f"reason: {type(reason).__name__} (expected: a string)")
+        _require_text(reason)
         for placement in self._placed.pop(job, {}).values():
             self._add(placement.node, placement.claim, 1)
             self._misfits.clear()
         self._reasons[job] = reason
+
+    def preempt(self, job: RunningJob, reason: str = "") -> None:
+        """Stops the job, which then waits again, and frees its resources for the rest of this round."""
+        _require_text(reason)
+        if job not in self._own:
+            name = getattr(job, "name", job)
+            raise ValueError(f"job: {name} (expected: one of round.preemptible)")
+        if job not in self._victims:
+            self._add_allocations(job, 1)
+            self._misfits.clear()
+        self._victims[job] = reason
+
+    def reprieve(self, job: RunningJob) -> bool:
+        """Takes back preempt, unless this round has placed tasks on the job's resources. Returns whether it runs on."""
+        if job not in self._victims:
+            return True
+        self._add_allocations(job, -1)
+        if any(one.node in self._nodes and self._nodes[one.node]._lacks(one.claim) for one in job.allocations):
+            self._add_allocations(job, 1)
+            return False
+        del self._victims[job]
+        return True
+
+    def wake_after(self, millis: float) -> None:
+        """Asks for a round in so many milliseconds. The earliest request counts, and the next round cancels it."""
+        if not 0 <= millis <= _TIMER_MILLIS_MAX:
+            raise ValueError(f"millis: {millis} (expected: 0 to a year)")
+        clock = self._cache.clock
+        at = clock.now_millis + max(1, math.ceil(millis))
+        clock.wake_millis = min(at, clock.wake_millis or at)
+
+    def _add_allocations(self, job: RunningJob, sign: int) -> None:
+        for allocation in job.allocations:
+            self._add(allocation.node, allocation.claim, sign)
+
+    def _eviction(self, job: RunningJob) -> Message:
+        reason = printable(self._victims[job])[: _REASON_CHARS_MAX // 2]
+        evictions = [{"allocation": _reference(one), "reason": reason} for one in job.allocations]
+        return message("GangPlacement", evictions=evictions)
 
     def _require_offered(self, job: PendingJob) -> None:
         if job not in self._offered:
@@ -103,8 +164,8 @@ class Round:
         """Returns why it does not fit."""
         if nodes == ():
             return "its scheduler offers it no node"
-        assumed = [*self._cache.assumed.values(), *map(self._gang, self._placed)]
-        if sum(len(gang.placements) for gang in assumed) > _ASSUMED_MAX:
+        assumed = [*self._cache.assumed.values(), *map(self._eviction, self._victims), *map(self._gang, self._placed)]
+        if sum(len(gang.placements) or len(gang.evictions) for gang in assumed) > _ASSUMED_MAX:
             self._failure = "its scheduler first commits the jobs before it"
             return self._failure
         try:
@@ -157,27 +218,59 @@ def run_round(
     placer: Placer,
     leaving: Sequence[Message] = (),
 ) -> list[tuple[PendingJob, Message]]:
-    """Returns the gangs that are complete, and assumes them. With leaving allocations, the one job moves."""
+    """Returns the evictions and the complete gangs, and assumes them. With leaving allocations, the one job moves."""
+    cache.clock.now_millis = now_millis
+    if not leaving:
+        cache.clock.wake_millis = 0
     current = Round(cache, sorted(jobs, key=lambda job: (-job.priority, job.uid)), now_millis, placer)
     for node in current.nodes if leaving else ():
         for allocation in node.allocations:
             if allocation.task.job_uid == jobs[0].uid and allocation.state == _BOUND:
                 current._add(node.name, allocation.claim, 1)
-    result = function(current)
-    if inspect.iscoroutine(result) or inspect.isgenerator(result):
-        result.close()
-        raise TypeError(f"function: returned a {type(result).__name__} (expected: a function without async or yield)")
+    try:
+        _check_result(function(current))
+    finally:
+        for name, node in current._nodes.items():
+            if node._was_changed():
+                cache.touch(name)
+    freed = {allocation.node for victim in current._victims for allocation in victim.allocations}
     gangs = [(job, current._gang(job)) for job in current._placed if current._is_complete(job)]
     for _, gang in gangs:
+        gang.nominate = bool(freed) and any(placement.node in freed for placement in gang.placements)
         for allocation in leaving:
             gang.move = f"node {leaving[0].node} is draining"
-            gang.evictions.add(allocation={"node": allocation.node, "id": allocation.id, "epoch": allocation.epoch})
-        cache.assume(gang)
+            gang.evictions.add(allocation=_reference(allocation))
+    gangs[:0] = [(PendingJob(job.message, cache.clock), current._eviction(job)) for job in current._victims]
+    for job, gang in gangs:
+        cache.assume(job.uid, gang)
     for job in jobs:
         # A conflict stays the reason while it keeps the job off some nodes.
         if job.uid not in cache.assumed and not job._excluded:
             job._reason = current._reason(job)
     return gangs
+
+
+def printable(reason: str) -> str:
+    return re.sub("[\x00-\x1f\x7f-\x9f\ud800-\udfff]", " ", reason[:_REASON_CHARS_MAX])
+
+
+def _require_text(reason: object) -> None:
+    if not isinstance(reason, str):
+        raise TypeError(f"reason: {type(reason).__name__} (expected: a string)")
+
+
+def _reference(allocation: Message) -> dict[str, object]:
+    return {"node": allocation.node, "id": allocation.id, "epoch": allocation.epoch}
+
+
+def _check_result(result: object) -> None:
+    """A lambda may return what the methods of a round do, which is None or a truth value."""
+    if inspect.iscoroutine(result) or inspect.isgenerator(result):
+        result.close()
+        raise TypeError(f"function: returned a {type(result).__name__} (expected: a function without async or yield)")
+    values = result if isinstance(result, (list, tuple, set, dict)) else [result]
+    if any(value is not None and not isinstance(value, int) for value in values):
+        warnings.warn("what the function returns is ignored (expected: it calls round.place)", stacklevel=1)
 
 
 def _requirements(job: PendingJob) -> object:

@@ -15,11 +15,13 @@ from functools import partial
 
 from .._errors import SurestateError
 from ._cache import Cache
+from ._clock import Clock
 from ._connection import Connection
+from ._health import HANG_SECONDS, Health
 from ._jobs import PendingJob
 from ._lease import Lease
 from ._proto import Message, enum, message
-from ._round import Function, run_round
+from ._round import Function, printable, run_round
 from ._simulation import simulate
 
 _log = logging.getLogger("surestate.scheduler")
@@ -32,12 +34,13 @@ _EXCLUDED_SECONDS = 10.0
 _PLACER_SECONDS = 10.0
 _REASON_SECONDS = 5.0
 _REASONS_PER_SECOND = 100
-_REASON_CHARS_MAX = 500
+_STALLED_REPORTS_MAX = 1000
 _PLAN_BYTES = 16 << 10
 _CALLS_MAX = 16
 _INBOX_MAX = 1024
 _TAKEN = enum("CONFLICT_KIND_TAKEN")
 _RESERVATION = enum("CONFLICT_KIND_RESERVATION")
+_LIMITS = (_RESERVATION, enum("CONFLICT_KIND_QUOTA"), enum("CONFLICT_KIND_CLASS_LIMIT"))
 
 Gangs = list[tuple[PendingJob, Message]]
 
@@ -71,14 +74,16 @@ class Scheduler:
         self._inbox: queue.Queue[Callable[[], object]] = queue.Queue(_INBOX_MAX)
         self._calls = ThreadPoolExecutor(_CALLS_MAX, "surestate-call")
         self._lease = Lease(name, connection)
-        self._cache = Cache(name)
+        self._health = Health()
+        self._clock = Clock()
+        self._cache = Cache(name, "", self._clock)
         self._round_at = 0.0
         self._paused_until = 0.0
         self._reports_at = 0.0
 
     def run(self) -> None:
         """Returns after stop. Raises SurestateError if the cluster refuses this caller; an outage does not end it."""
-        self._start(partial(self._lease.keep, self._stopped, partial(self._post, self._wake)))
+        self._start(partial(self._lease.keep, self._stopped, partial(self._post, self._wake), self._is_healthy))
         self._start(self._watch)
         try:
             while not self._stopped.is_set():
@@ -121,10 +126,17 @@ class Scheduler:
     def _wake(self) -> None:
         self._round_at = 0
 
+    def _is_healthy(self) -> bool:
+        """On the lease's thread, which also tells the owners of the jobs if the function hangs."""
+        now = time.monotonic()
+        for job in self._health.stalled_jobs(now)[:_STALLED_REPORTS_MAX]:
+            self._report(job, f"its scheduler has not decided within {HANG_SECONDS} s")
+        return self._health.is_healthy(now)
+
     def _watch(self) -> None:
         # The lease learns whose jobs these credentials may place.
         self._lease.identified.wait()
-        token = ""
+        token, offset = "", 0
         while not self._stopped.is_set():
             request = message("WatchRequest", filter={"jobs": True, "nodes": True, "allocations": True})
             request.resume_token, request.initial_list = token, not token
@@ -134,8 +146,9 @@ class Scheduler:
                     if self._stopped.is_set():
                         return
                     events.extend(response.events)
+                    offset = response.wall_offset_millis if response.events else offset
                     if response.last_in_revision:
-                        self._post(partial(self._apply, events, response.revision, response.initial))
+                        self._post(partial(self._apply, events, response.revision, response.initial, offset))
                         events, token = [], response.resume_token or token
             except SurestateError as error:
                 if error.code in ("COMPACTED", "HISTORY_CHANGED"):
@@ -145,9 +158,10 @@ class Scheduler:
                     raise
                 self._stopped.wait(0.2)
 
-    def _apply(self, events: list[Message], revision: int, listed: bool) -> None:
+    def _apply(self, events: list[Message], revision: int, listed: bool, wall_offset_millis: int) -> None:
+        self._clock.wall_offset_millis = wall_offset_millis
         if listed:
-            self._cache = Cache(self._name, self._lease.tenant)
+            self._cache = Cache(self._name, self._lease.tenant, self._clock)
         if self._cache.apply(events, revision):
             self._wake()
 
@@ -164,8 +178,10 @@ class Scheduler:
             if job.uid in leaving:
                 self._round([job], millis, leaving[job.uid])
         pending = [job for job in ready if not job.moving]
-        if pending:
+        if pending or self._clock.is_due(millis):
             self._round(pending, millis, [])
+        if self._clock.wake_millis:
+            self._round_at = min(self._round_at, now + (self._clock.wake_millis - millis) / 1000)
 
     def _is_ready(self, job: PendingJob, now: float, millis: int) -> bool:
         if job._excluded and now > job._retry_at + _EXCLUDED_SECONDS:
@@ -177,16 +193,31 @@ class Scheduler:
 
     def _round(self, jobs: list[PendingJob], millis: int, leaving: list[Message]) -> None:
         placer = partial(self._connection.call, "Schedulers/PlaceGang", timeout=_PLACER_SECONDS)
+        self._health.begin(jobs, time.monotonic())
         try:
             gangs = run_round(self._cache, self._function, jobs, millis, placer, leaving)
         except Exception as error:
             _log.exception("the function has failed; its placements of this round are dropped")
+            self._health.end(True, time.monotonic())
             self._paused_until = time.monotonic() + _ROUND_SECONDS
+            # A round that only the timer has caused is repeated too.
+            self._clock.wake_millis = millis
             for job in jobs:
                 job._reason = f"its scheduler has failed with {type(error).__name__}"
             return
-        for plan in _plans(gangs):
-            self._calls.submit(self._commit, plan, self._cache.revision)
+        self._health.end(False, time.monotonic())
+        revision = self._cache.revision
+        evictions = [(job, gang) for job, gang in gangs if not gang.placements]
+        if evictions:
+            nominated = [(job, gang) for job, gang in gangs if gang.nominate]
+            self._calls.submit(self._commit_in_order, [*_plans(evictions), *_plans(nominated)], revision)
+        for plan in _plans([(job, gang) for job, gang in gangs if gang.placements and not gang.nominate]):
+            self._calls.submit(self._commit, plan, revision)
+
+    def _commit_in_order(self, plans: list[Gangs], revision: int) -> None:
+        """A plan acts for one tenant, so evictions have plans of their own, before those that need them."""
+        for plan in plans:
+            self._commit(plan, revision)
 
     def _commit(self, gangs: Gangs, revision: int) -> None:
         """On a thread of the pool."""
@@ -203,11 +234,11 @@ class Scheduler:
             _log.warning("a plan has failed: %s", error)
             failure = f"its placement has failed: {error}"
         reservations = self._reservations() if any(one.kind == _RESERVATION for one in conflicts) else []
-        for position, (job, _) in enumerate(gangs):
+        for position, (job, gang) in enumerate(gangs):
             if position not in committed:
                 own = [one for one in conflicts if one.gang == position and one.kind]
                 reason = own[0].message if own else failure
-                self._post(partial(self._back_off, job, own, reason, _unusable(own, reservations)))
+                self._post(partial(self._back_off, job, gang, own, reason, _unusable(own, reservations)))
 
     def _reservations(self) -> list[set[str]]:
         with suppress(SurestateError):
@@ -215,7 +246,13 @@ class Scheduler:
             return [set(reservation.nodes) for reservation in response.reservations]
         return []
 
-    def _back_off(self, job: PendingJob, conflicts: list[Message], reason: str, unusable: set[str]) -> None:
+    def _back_off(
+        self, job: PendingJob, gang: Message, conflicts: list[Message], reason: str, unusable: set[str]
+    ) -> None:
+        if not gang.placements:
+            _log.info("job %s is not preempted: %s", job.name, reason)
+            self._cache.unassume(job.uid)
+            return
         if self._cache.waiting.get(job.uid) is not job:
             return
         _log.info("job %s is not placed: %s", job.name, reason)
@@ -223,7 +260,8 @@ class Scheduler:
         job._reason = reason
         job._excluded |= unusable
         job._backoff = min(_BACKOFF_SECONDS_MAX, max(_BACKOFF_SECONDS_MIN, 2 * job._backoff))
-        permanent = any(conflict.permanent for conflict in conflicts)
+        # A job that a limit refuses would otherwise have others preempted in vain again and again.
+        permanent = any(one.permanent or (gang.nominate and one.kind in _LIMITS) for one in conflicts)
         job._retry_at = time.monotonic() + (_PERMANENT_SECONDS if permanent else job._backoff)
         job._retry_revision = max((conflict.since_revision for conflict in conflicts), default=0)
         self._wake()
@@ -236,13 +274,16 @@ class Scheduler:
                 return
             if job.moving or job.uid in self._cache.assumed or now < job._report_at:
                 continue
-            reason = re.sub("[\x00-\x1f\x7f-\x9f\ud800-\udfff]", " ", job._reason[:_REASON_CHARS_MAX])
+            reason = printable(job._reason)
             if reason != job.message.status.scheduler_reason:
                 job._report_at = now + _REASON_SECONDS
                 self._reports_at += 1 / _REASONS_PER_SECOND
-                request = message("SetPendingReasonRequest", header={"tenant": job.tenant}, job=job.uid, reason=reason)
-                # If it fails, the job is no longer pending, or the reason is sent again.
-                self._calls.submit(self._connection.call, "Jobs/SetPendingReason", request, _REASON_SECONDS)
+                self._report(job, reason)
+
+    def _report(self, job: PendingJob, reason: str) -> None:
+        request = message("SetPendingReasonRequest", header={"tenant": job.tenant}, job=job.uid, reason=reason)
+        # If it fails, the job is no longer pending, or the reason is sent again.
+        self._calls.submit(self._connection.call, "Jobs/SetPendingReason", request, _REASON_SECONDS)
 
 
 def _plans(gangs: Gangs) -> Iterator[Gangs]:

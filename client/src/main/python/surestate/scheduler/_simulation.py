@@ -35,5 +35,7 @@ def simulate(path: str, name: str, function: Function) -> None:
         while current is not None:
             cache.apply(current.round.events, current.round.revision)
             jobs = list(cache.waiting.values())
-            gangs = run_round(cache, function, jobs, current.round.time_millis, placer) if jobs else []
-            current = exchange(plan=message("Plan", scheduler=name, gangs=[gang for _, gang in gangs]))
+            millis = current.round.time_millis
+            gangs = run_round(cache, function, jobs, millis, placer) if jobs or cache.clock.is_due(millis) else []
+            plan = message("Plan", scheduler=name, gangs=[gang for _, gang in gangs])
+            current = exchange(plan=plan, wake_millis=cache.clock.wake_millis)

@@ -77,16 +77,22 @@ final class FaultOptions {
     @Option(
             names = "--restart-time",
             paramLabel = "DURATION",
-            description = "With --faults: from then until the job trains again. Default: 5m.")
+            description =
+                    "With --faults: from then until the job trains again. Default: 5m. With --scheduler: for how long a preempted job runs before it makes progress again. Default: 0s.")
     private Optional<String> restart = Optional.empty();
 
-    /** Empty without {@code --faults}, which the other options need. */
-    Optional<Path> file() {
+    /** Returns {@code --restart-time} for the jobs that a user's scheduler preempts, rounded up. */
+    long restartSeconds() {
+        return (millis("--restart-time", restart.orElse("0s"), 0) + 999) / 1_000;
+    }
+
+    /** Empty without {@code --faults}, which the other options need. A user's scheduler takes {@code --restart-time} too. */
+    Optional<Path> file(boolean withScheduler) {
         if (file.isEmpty()
                 && (!spares.isEmpty()
                         || !intervals.isEmpty()
-                        || Stream.of(nodes, gang, devices, saving, detection, restart)
-                                .anyMatch(Optional::isPresent))) {
+                        || (restart.isPresent() && !withScheduler)
+                        || Stream.of(nodes, gang, devices, saving, detection).anyMatch(Optional::isPresent))) {
             throw CliException.usage("--faults: missing (expected: a file, with options such as --spares)");
         }
         return file;

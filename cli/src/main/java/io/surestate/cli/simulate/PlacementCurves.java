@@ -33,9 +33,7 @@ final class PlacementCurves {
     }
 
     private static int[] columns(List<Double> curve) {
-        return IntStream.range(0, curve.size())
-                .filter(column -> !curve.get(column).isNaN())
-                .toArray();
+        return IntStream.range(0, curve.size()).toArray();
     }
 
     private static Line allocated(PolicyResult result) {

@@ -34,12 +34,7 @@ final class PlacementTable {
 
     /** The last percent of arrived demand that every run reached. */
     private static int last(PolicyResult result) {
-        List<Double> curve = result.curve();
-        int last = curve.size() - 1;
-        while (last > 0 && curve.get(last).isNaN()) {
-            last--;
-        }
-        return last;
+        return result.curve().size() - 1;
     }
 
     private static void fields(PolicyResult result, JsonGenerator json) throws IOException {
@@ -51,10 +46,7 @@ final class PlacementTable {
         json.writeEndObject();
         json.writeObjectFieldStart("allocationPercentAt");
         for (int column : columns(last)) {
-            double mean = result.mean(column);
-            if (!Double.isNaN(mean)) {
-                json.writeNumberField(Integer.toString(column), mean);
-            }
+            json.writeNumberField(Integer.toString(column), result.mean(column));
         }
         json.writeEndObject();
         json.writeObjectFieldStart("decisionMicros");

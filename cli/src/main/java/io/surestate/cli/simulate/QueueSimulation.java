@@ -29,7 +29,7 @@ final class QueueSimulation {
 
     private final List<QueueOrder> orders;
     private final List<Backfill> backfills;
-    private final List<String> schedulers;
+    private final Schedulers schedulers;
     private final boolean gpus;
     private final EventOrder events;
     private final Workload workload;
@@ -40,10 +40,13 @@ final class QueueSimulation {
     /** Where gangs are placed; empty = GPUs or processors are only counted. */
     private final Optional<GangSetup> gangSetup;
 
+    /** The commands of the user's schedulers, and what a preemption costs a job. */
+    record Schedulers(List<String> commands, long restartSeconds) {}
+
     private QueueSimulation(
             List<QueueOrder> orders,
             List<Backfill> backfills,
-            List<String> schedulers,
+            Schedulers schedulers,
             boolean gpus,
             EventOrder events,
             Workload workload,
@@ -65,7 +68,7 @@ final class QueueSimulation {
     static QueueSimulation of(
             TraceFile trace,
             List<String> policies,
-            List<String> schedulers,
+            Schedulers schedulers,
             QueueOptions options,
             Optional<GangSetup> gangSetup) {
         List<QueueOrder> orders = EnumOption.all(
@@ -92,7 +95,9 @@ final class QueueSimulation {
                 events,
                 workload,
                 logs,
-                jobs * ((long) orders.size() * backfills.size() + schedulers.size()),
+                jobs
+                        * ((long) orders.size() * backfills.size()
+                                + schedulers.commands().size()),
                 gangSetup);
     }
 
@@ -117,11 +122,15 @@ final class QueueSimulation {
     }
 
     /** Returns the caveats to print with the results. */
-    List<String> notes() {
+    List<String> notes(List<QueueRow> rows) {
         List<String> notes = new ArrayList<>(workload.assumptions());
         gangSetup.ifPresent(nodes -> notes.addAll(nodes.assumptions()));
         if (workload.dropped() > 0) {
             notes.add(workload.dropped() + " jobs of the trace cannot be replayed on this machine and are left out");
+        }
+        if (rows.stream().anyMatch(row -> row.outcome().preemptions() > 0)) {
+            notes.add("a preempted job keeps its work, and loses " + schedulers.restartSeconds()
+                    + " s when it starts again, which counts as waiting; see --restart-time");
         }
         if (logs.size() > 1) {
             notes.add("each figure is the mean of " + logs.size() + " replays, the longest wait the longest of all");
@@ -138,7 +147,7 @@ final class QueueSimulation {
                 rows.add(row(backfill.label(), log -> run(setting, log, progress)));
             }
         }
-        schedulers.forEach(command -> rows.add(row("", log -> run(command, log, progress))));
+        schedulers.commands().forEach(command -> rows.add(row("", log -> run(command, log, progress))));
         return rows;
     }
 
@@ -172,8 +181,10 @@ final class QueueSimulation {
 
     private Run run(String command, JobLog log, Progress progress) {
         try (ExternalDispatcher scheduler = gangSetup
-                .map(nodes -> ExternalDispatcher.onNodes(command, nodes.cluster(), nodes.form()))
-                .orElseGet(() -> ExternalDispatcher.counted(command, workload.processors(), gpus))) {
+                .map(nodes ->
+                        ExternalDispatcher.onNodes(command, nodes.cluster(), nodes.form(), schedulers.restartSeconds()))
+                .orElseGet(() -> ExternalDispatcher.counted(
+                        command, workload.processors(), gpus, schedulers.restartSeconds()))) {
             Replayed replayed = new BatchReplay(events, scheduler, log, progress).play();
             return new Run(scheduler.name(), replayed, scheduler.outcome());
         }

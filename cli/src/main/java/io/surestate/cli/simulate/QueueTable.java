@@ -45,6 +45,7 @@ final class QueueTable {
         json.writeNumberField("waitSeconds", outcome.waitSeconds());
         json.writeNumberField("maxWaitSeconds", outcome.maxWaitSeconds());
         json.writeNumberField("makespanSeconds", outcome.makespanSeconds());
+        json.writeNumberField("preemptions", outcome.preemptions());
         if (row.gangs().isPresent()) {
             GangOutcome gangs = row.gangs().get();
             json.writeNumberField("gangs", gangs.gangs());
@@ -61,6 +62,10 @@ final class QueueTable {
                 .gangs()
                 .ifPresent(gangs -> heads.addAll(List.of(
                         "IN ONE " + gangs.level().toUpperCase(Locale.ROOT), "NEIGHBOUR DISTANCE", "FRAGMENTATION")));
+        boolean preempts = rows.stream().anyMatch(row -> row.outcome().preemptions() > 0);
+        if (preempts) {
+            heads.add("PREEMPTIONS");
+        }
         Table table = new Table(heads.toArray(String[]::new));
         for (QueueRow row : rows) {
             List<Object> cells = new ArrayList<>(cells(row));
@@ -69,6 +74,9 @@ final class QueueTable {
                             number("%.1f%%", PERCENT * gangs.inOneDomain()),
                             number("%.3f", gangs.neighbourDistance()),
                             number("%.1f%%", PERCENT * gangs.fragmentation()))));
+            if (preempts) {
+                cells.add(row.outcome().preemptions());
+            }
             table.row(cells.toArray());
         }
         return table.toString();

@@ -132,7 +132,7 @@ public final class Simulate implements Callable<Integer> {
     public Integer call() {
         live.check(!workload.isEmpty());
         try {
-            Optional<Path> faultTrace = faults.file();
+            Optional<Path> faultTrace = faults.file(!schedulers.isEmpty());
             if (faultTrace.isPresent()) {
                 uses().note("--workload", !workload.isEmpty(), List.of())
                         .note("--live", live.live(), List.of())
@@ -229,13 +229,14 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private void queue(TraceFile trace, PlotFile page, Optional<GangSetup> gangSetup) {
-        QueueSimulation simulation = QueueSimulation.of(trace, policies, schedulers, queue, gangSetup);
+        QueueSimulation simulation = QueueSimulation.of(
+                trace, policies, new QueueSimulation.Schedulers(schedulers, faults.restartSeconds()), queue, gangSetup);
         List<QueueRow> rows;
         try (ProgressLine progress = ProgressLine.on(context, simulation.totalJobs(), "jobs")) {
             rows = simulation.run(progress::step);
         }
         page.write(() -> QueueCurves.of(trace.name(), rows));
-        QueueTable.print(context.out(), output.format(), rows, simulation.notes());
+        QueueTable.print(context.out(), output.format(), rows, simulation.notes(rows));
     }
 
     private Optional<GangSetup> gangSetup() {

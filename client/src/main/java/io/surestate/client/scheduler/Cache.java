@@ -26,6 +26,7 @@ import java.util.function.Predicate;
 final class Cache {
     private final String scheduler;
     private final String tenant;
+    private final Clock clock;
     private final Map<String, Job> jobs = new TreeMap<>();
 
     /** The scheduler's jobs that are schedulable or must move. */
@@ -34,13 +35,21 @@ final class Cache {
     private final Map<String, GangPlacement> assumed = new LinkedHashMap<>();
     private final Map<String, io.surestate.api.v1.Node> messages = new HashMap<>();
     private final Map<String, Map<String, Allocation>> allocations = new HashMap<>();
+
+    /** The bound allocations by the uid of their job. */
+    private final Map<String, Map<String, Allocation>> bound = new TreeMap<>();
+
+    /** The running jobs that have not changed since a round saw them. */
+    private final Map<String, RunningJob> running = new HashMap<>();
+
     private final Set<String> draining = new TreeSet<>();
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Set<String> stale = new HashSet<>();
     private long revision;
 
     /** With a tenant, only its jobs are the scheduler's. */
-    Cache(String scheduler, String tenant) {
+    Cache(String scheduler, String tenant, Clock clock) {
+        this.clock = clock;
         this.scheduler = scheduler;
         this.tenant = tenant;
     }
@@ -68,16 +77,19 @@ final class Cache {
             }
             case NODE_REMOVED -> {
                 messages.remove(event.getNodeRemoved());
+                on(event.getNodeRemoved()).values().forEach(allocation -> index(allocation, false));
                 allocations.remove(event.getNodeRemoved());
                 touch(event.getNodeRemoved());
             }
             case ALLOCATION -> {
                 on(event.getAllocation().getNode()).put(event.getAllocation().getId(), event.getAllocation());
+                index(event.getAllocation(), isBound(event.getAllocation()));
                 touch(event.getAllocation().getNode());
             }
             case ALLOCATION_RELEASED -> {
                 on(event.getAllocationReleased().getNode())
                         .remove(event.getAllocationReleased().getId());
+                index(event.getAllocationReleased(), false);
                 touch(event.getAllocationReleased().getNode());
             }
             default -> {
@@ -91,23 +103,38 @@ final class Cache {
         return allocations.computeIfAbsent(node, none -> new TreeMap<>());
     }
 
+    private void index(Allocation allocation, boolean isBound) {
+        String uid = allocation.getTask().getJobUid();
+        running.remove(uid);
+        if (isBound && !uid.isEmpty()) {
+            bound.computeIfAbsent(uid, none -> new TreeMap<>()).put(allocation.getId(), allocation);
+        } else {
+            bound.computeIfPresent(uid, (same, all) -> {
+                all.remove(allocation.getId());
+                return all.isEmpty() ? null : all;
+            });
+        }
+    }
+
     private void put(Job job) {
+        running.remove(job.getUid());
         jobs.put(job.getUid(), job);
         PendingJob known = waiting.get(job.getUid());
         if (known == null || !known.update(job)) {
             forget(job.getUid());
             if (isOwn(job) && JobGates.isSchedulable(job)) {
-                waiting.put(job.getUid(), new PendingJob(job));
+                waiting.put(job.getUid(), new PendingJob(job, clock));
             }
         }
     }
 
-    private boolean isOwn(Job job) {
+    boolean isOwn(Job job) {
         return job.getSpec().getScheduler().equals(scheduler) && (tenant.isEmpty() || tenant.equals(job.getTenant()));
     }
 
     private void forget(String uid) {
         waiting.remove(uid);
+        running.remove(uid);
         unassume(uid);
     }
 
@@ -120,6 +147,22 @@ final class Cache {
         return jobs.values();
     }
 
+    Clock clock() {
+        return clock;
+    }
+
+    /** Returns the jobs of all schedulers that run and are not being preempted or moved, the oldest first. */
+    List<RunningJob> running() {
+        List<RunningJob> all = new ArrayList<>();
+        bound.forEach((uid, held) -> {
+            Job job = jobs.get(uid);
+            if (job != null && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING && !assumed.containsKey(uid)) {
+                all.add(running.computeIfAbsent(uid, none -> new RunningJob(job, held.values(), clock)));
+            }
+        });
+        return Collections.unmodifiableList(all);
+    }
+
     Collection<PendingJob> waiting() {
         return waiting.values();
     }
@@ -129,14 +172,14 @@ final class Cache {
         return job.equals(waiting.get(job.uid()));
     }
 
-    /** By the uid of the job. */
+    /** Returns the gangs that are sent, by the uid of the job that they place or preempt. */
     Map<String, GangPlacement> assumed() {
         return Collections.unmodifiableMap(assumed);
     }
 
     /** Its resources count as taken until its job changes, which a commit does in the same revision. */
-    void assume(GangPlacement gang) {
-        assumed.put(gang.getJobUid(), gang);
+    void assume(String uid, GangPlacement gang) {
+        assumed.put(uid, gang);
         gang.getPlacementsList().forEach(placement -> touch(placement.getNode()));
     }
 
@@ -210,7 +253,7 @@ final class Cache {
                         && isOwn(job)) {
                     leaving.computeIfAbsent(job.getUid(), none -> new ArrayList<>())
                             .add(allocation);
-                    waiting.computeIfAbsent(job.getUid(), none -> new PendingJob(job));
+                    waiting.computeIfAbsent(job.getUid(), none -> new PendingJob(job, clock));
                 }
             }
         }

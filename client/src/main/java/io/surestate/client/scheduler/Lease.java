@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,13 +55,13 @@ final class Lease {
     }
 
     /** Ends by an interrupt, or because the cluster refuses this caller. */
-    void keep(Runnable activated) throws InterruptedException {
+    void keep(Runnable activated, BooleanSupplier healthy) throws InterruptedException {
         String told = "";
         while (true) {
             boolean wasActive = isActive();
             String state;
             try {
-                state = renew();
+                state = healthy.getAsBoolean() ? renew() : lapse();
             } catch (SurestateException failed) {
                 if (!failed.detail().getRetryable() && failed.code() != ErrorCode.ERROR_CODE_HISTORY_CHANGED) {
                     throw failed;
@@ -76,6 +77,11 @@ final class Lease {
             }
             Thread.sleep(RENEW_MILLIS);
         }
+    }
+
+    private String lapse() {
+        granted = false;
+        return "stands by, because its function hangs or keeps failing";
     }
 
     private String renew() {

@@ -182,6 +182,24 @@ public final class Node {
         deviceMilli = sum(devices);
     }
 
+    /** Returns the claim without the devices that take no tasks, such as quarantined ones. */
+    Claim usable(Claim claim) {
+        FreeResources idle = FreeResources.of(message, List.of());
+        return claim.toBuilder()
+                .clearDevices()
+                .addAllDevices(claim.getDevicesList().stream()
+                        .filter(device -> idle.deviceMilli(device.getOrdinal()) > 0)
+                        .toList())
+                .build();
+    }
+
+    /** Returns whether more is taken of something in the claim than the node has. */
+    boolean lacks(Claim claim) {
+        return (claim.getMemoryBytes() > 0 && memoryBytes < 0)
+                || claim.getCoresList().stream().anyMatch(core -> cores.getOrDefault(core.getCoreId(), 0) < 0)
+                || claim.getDevicesList().stream().anyMatch(device -> devices.getOrDefault(device.getOrdinal(), 0) < 0);
+    }
+
     private static long sum(Map<Integer, Integer> shares) {
         long sum = 0;
         for (int milli : shares.values()) {

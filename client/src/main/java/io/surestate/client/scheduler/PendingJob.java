@@ -22,10 +22,12 @@ public final class PendingJob {
     long retryRevision;
     final Set<String> excluded = new HashSet<>();
 
+    private final Clock clock;
     private Job message;
     private List<Task> tasks = List.of();
 
-    PendingJob(Job message) {
+    PendingJob(Job message, Clock clock) {
+        this.clock = clock;
         this.message = message;
         this.reason = message.getStatus().getSchedulerReason();
     }
@@ -65,6 +67,30 @@ public final class PendingJob {
     /** Whether it runs, and must leave a draining node. */
     public boolean moving() {
         return message.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+    }
+
+    /** Returns for how long it has had resources, in all its attempts. */
+    public long runMillis() {
+        return clock.runMillis(message);
+    }
+
+    /** Returns the rest of the time since it was submitted. */
+    public long waitedMillis() {
+        return clock.waitedMillis(message);
+    }
+
+    /** Returns what its tasks request of all cores, in thousandths. */
+    public long cpuMilli() {
+        return tasks().stream().mapToLong(Task::cpuMilli).sum();
+    }
+
+    public long memoryBytes() {
+        return tasks().stream().mapToLong(Task::memoryBytes).sum();
+    }
+
+    /** Returns what its tasks request of all devices, in thousandths. */
+    public long deviceMilli() {
+        return tasks().stream().mapToLong(Task::deviceMilli).sum();
     }
 
     /** The tasks that it wants, group after group. */

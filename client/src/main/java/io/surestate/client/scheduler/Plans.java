@@ -4,6 +4,7 @@ import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CommitPlanRequest;
 import io.surestate.api.v1.CommitPlanResponse;
 import io.surestate.api.v1.ConflictKind;
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListReservationsRequest;
 import io.surestate.api.v1.PlacedGang;
@@ -14,6 +15,7 @@ import io.surestate.client.ClusterClient;
 import io.surestate.client.SurestateException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +30,10 @@ final class Plans {
     private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
     private static final Duration CALL_MAX = Duration.ofSeconds(30);
     private static final int PLAN_BYTES = 16 << 10;
+    private static final Set<ConflictKind> LIMITS = EnumSet.of(
+            ConflictKind.CONFLICT_KIND_QUOTA,
+            ConflictKind.CONFLICT_KIND_CLASS_LIMIT,
+            ConflictKind.CONFLICT_KIND_RESERVATION);
 
     private final String scheduler;
     private final ClusterClient client;
@@ -37,15 +43,36 @@ final class Plans {
      *
      * @param unusable the nodes that look free but are not, because of a reservation, a power budget or a fabric pool
      */
-    record Refusal(PendingJob job, String reason, boolean permanent, long sinceRevision, Set<String> unusable) {}
+    record Refusal(
+            Round.Decision decision, String reason, boolean permanent, long sinceRevision, Set<String> unusable) {}
 
     Plans(String scheduler, ClusterClient client) {
         this.scheduler = scheduler;
         this.client = client;
     }
 
+    /**
+     * Returns sequences of plans, which can be committed side by side. A plan acts for one tenant, so evictions have plans of their
+     * own, before those that need them.
+     */
+    static List<List<List<Round.Decision>>> sequences(List<Round.Decision> decisions) {
+        List<List<List<Round.Decision>>> sequences = new ArrayList<>();
+        List<List<Round.Decision>> preempting =
+                split(decisions.stream().filter(Round.Decision::preempts).toList());
+        preempting.addAll(
+                split(decisions.stream().filter(one -> one.gang().getNominate()).toList()));
+        if (!preempting.isEmpty()) {
+            sequences.add(preempting);
+        }
+        split(decisions.stream()
+                        .filter(one -> !one.preempts() && !one.gang().getNominate())
+                        .toList())
+                .forEach(plan -> sequences.add(List.of(plan)));
+        return sequences;
+    }
+
     /** A plan has the gangs of one tenant, and is small enough for the stream of commands unless one gang alone is not. */
-    static List<List<Round.Decision>> split(List<Round.Decision> decisions) {
+    private static List<List<Round.Decision>> split(List<Round.Decision> decisions) {
         List<List<Round.Decision>> plans = new ArrayList<>();
         Map<String, List<Round.Decision>> open = new HashMap<>();
         Map<String, Integer> bytes = new HashMap<>();
@@ -91,9 +118,9 @@ final class Plans {
             if (!committed.contains(position)) {
                 List<PlanConflict> own = conflicts.getOrDefault(position, List.of());
                 refusals.add(new Refusal(
-                        gangs.get(position).job(),
+                        gangs.get(position),
                         own.isEmpty() ? failure : own.get(0).getMessage(),
-                        own.stream().anyMatch(PlanConflict::getPermanent),
+                        isPermanent(gangs.get(position).gang(), own),
                         own.stream()
                                 .mapToLong(PlanConflict::getSinceRevision)
                                 .max()
@@ -104,6 +131,18 @@ final class Plans {
             }
         }
         return refusals;
+    }
+
+    /** A job that a limit refuses would otherwise have others preempted in vain again and again. */
+    private static boolean isPermanent(GangPlacement gang, List<PlanConflict> conflicts) {
+        return conflicts.stream()
+                .anyMatch(conflict ->
+                        conflict.getPermanent() || (gang.getNominate() && LIMITS.contains(conflict.getKind())));
+    }
+
+    /** Returns a reason that the servers accept. */
+    static String printable(String reason, int charsMax) {
+        return reason.substring(0, Math.min(reason.length(), charsMax)).replaceAll("[\\p{Cc}\\p{Cs}]", " ");
     }
 
     private static boolean isReservation(PlanConflict conflict) {

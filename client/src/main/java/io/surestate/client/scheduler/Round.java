@@ -14,22 +14,28 @@ import io.surestate.api.v1.PlaceGangResponse;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.client.SurestateException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** What a scheduler sees, and where it places tasks. Nothing is sent before its function returns. Not thread-safe. */
 public final class Round {
+    private static final long TIMER_MILLIS_MAX = Duration.ofDays(366).toMillis();
+
     private final Cache cache;
     private final List<PendingJob> jobs;
     private final Set<PendingJob> offered;
@@ -40,6 +46,8 @@ public final class Round {
     private final List<Allocation> leaving;
     private final Map<PendingJob, Map<Slot, Placement>> placed = new LinkedHashMap<>();
     private final Map<PendingJob, String> reasons = new HashMap<>();
+    private final Victims victims;
+    private Optional<Set<RunningJob>> own = Optional.empty();
 
     /** The placer's reasons by request, until resources are given back. */
     private final Map<Object, String> misfits = new HashMap<>();
@@ -49,8 +57,12 @@ public final class Round {
 
     private record Slot(String group, int index) {}
 
-    /** A complete gang, with its job. */
-    record Decision(PendingJob job, String tenant, GangPlacement gang) {}
+    /** A complete gang or the evictions of a victim, with its job. */
+    record Decision(PendingJob job, String tenant, GangPlacement gang) {
+        boolean preempts() {
+            return gang.getPlacementsCount() == 0;
+        }
+    }
 
     /** With leaving allocations, the one job moves. */
     Round(
@@ -71,6 +83,7 @@ public final class Round {
         this.nowMillis = nowMillis;
         this.placer = placer;
         this.leaving = leaving;
+        this.victims = new Victims(cache, byName);
     }
 
     /** Those that can be placed now, by priority and then by age. */
@@ -94,6 +107,54 @@ public final class Round {
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                         && !job.getStatus().hasArray())
                 .toList();
+    }
+
+    /** Returns the jobs of all schedulers that ran when the round began, by age. */
+    public List<RunningJob> runningJobs() {
+        return cache.running();
+    }
+
+    /** Returns those of them that are this scheduler's. A round in which a job moves has none. */
+    public List<RunningJob> preemptible() {
+        return List.copyOf(own());
+    }
+
+    private Set<RunningJob> own() {
+        if (own.isEmpty()) {
+            own = Optional.of(runningJobs().stream()
+                    .filter(job -> leaving.isEmpty() && cache.isOwn(job.message()))
+                    .collect(Collectors.toCollection(LinkedHashSet::new)));
+        }
+        return own.get();
+    }
+
+    /** Stops the job, which then waits again, and frees its resources for the rest of this round. */
+    public void preempt(RunningJob job) {
+        preempt(job, "");
+    }
+
+    /** Preempts the job, and tells its owner why. */
+    public void preempt(RunningJob job, String reason) {
+        if (!own().contains(job)) {
+            throw new IllegalArgumentException(Names.message("job", job.name(), "one of round.preemptible()"));
+        }
+        victims.add(job, reason);
+        misfits.clear();
+    }
+
+    /** Takes back {@link #preempt}, unless this round has placed tasks on the job's resources. Returns whether it runs on. */
+    public boolean reprieve(RunningJob job) {
+        return victims.remove(job);
+    }
+
+    /** Asks for a round in so many milliseconds. The earliest request counts, and the next round cancels it. */
+    public void wakeAfter(long millis) {
+        if (millis < 0 || millis > TIMER_MILLIS_MAX) {
+            throw new IllegalArgumentException(Names.message("millis", Long.toString(millis), "0 to a year"));
+        }
+        Clock clock = cache.clock();
+        long at = nowMillis + Math.max(1, millis);
+        clock.wakeMillis = clock.wakeMillis == 0 ? at : Math.min(at, clock.wakeMillis);
     }
 
     /** Gives the task cores, memory and devices of a node that it fits, the fullest first, and deducts them. */
@@ -197,9 +258,10 @@ public final class Round {
                 .setJobUid(job.uid())
                 .addAllNodes(names)
                 .addAllAssumed(cache.assumed().values());
+        victims.evictions().forEach(eviction -> request.addAssumed(eviction.gang()));
         placed.forEach((other, placements) -> request.addAssumed(gang(other, placements)));
         int assumed = request.getAssumedList().stream()
-                .mapToInt(GangPlacement::getPlacementsCount)
+                .mapToInt(gang -> Math.max(gang.getPlacementsCount(), gang.getEvictionsCount()))
                 .sum();
         if (assumed > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
             failure = "its scheduler first commits the jobs before it";
@@ -230,16 +292,23 @@ public final class Round {
                 .addAllPlacements(placements.values());
     }
 
-    /** Calls the function. Returns the gangs that are complete, and assumes them. */
+    /** Calls the function. Returns the evictions and the complete gangs, and assumes them. */
     List<Decision> run(Consumer<Round> function) {
+        cache.clock().nowMillis = nowMillis;
+        if (leaving.isEmpty()) {
+            cache.clock().wakeMillis = 0;
+        }
         function.accept(this);
-        List<Decision> decisions = new ArrayList<>();
+        List<Decision> decisions = new ArrayList<>(victims.evictions());
+        Set<String> freed = victims.nodeNames();
         placed.forEach((job, placements) -> {
             if (job.message().getSpec().getGroupsList().stream().allMatch(group -> isComplete(group, placements))) {
-                decisions.add(new Decision(job, job.tenant(), withMove(gang(job, placements))));
+                boolean waits = placements.values().stream().anyMatch(placement -> freed.contains(placement.getNode()));
+                decisions.add(new Decision(
+                        job, job.tenant(), withMove(gang(job, placements).setNominate(waits))));
             }
         });
-        decisions.forEach(decision -> cache.assume(decision.gang()));
+        decisions.forEach(decision -> cache.assume(decision.job().uid(), decision.gang()));
         for (PendingJob job : jobs) {
             // A conflict stays the reason while it keeps the job off some nodes.
             if (!cache.assumed().containsKey(job.uid()) && job.excluded.isEmpty()) {
@@ -260,11 +329,7 @@ public final class Round {
     private GangPlacement withMove(GangPlacement.Builder gang) {
         for (Allocation allocation : leaving) {
             gang.setMove("node " + leaving.get(0).getNode() + " is draining")
-                    .addEvictionsBuilder()
-                    .getAllocationBuilder()
-                    .setNode(allocation.getNode())
-                    .setId(allocation.getId())
-                    .setEpoch(allocation.getEpoch());
+                    .addEvictions(Victims.eviction(allocation));
         }
         return gang.build();
     }

@@ -46,6 +46,7 @@ public final class Scheduler {
     private static final Duration REASON_INTERVAL = Duration.ofSeconds(5);
     private static final long REASON_COST_MILLIS = 10;
     private static final int REASON_CHARS_MAX = 500;
+    private static final int STALLED_REPORTS_MAX = 1_000;
     private static final int CALLS_MAX = 16;
     private static final int INBOX_MAX = 1_024;
 
@@ -56,6 +57,8 @@ public final class Scheduler {
     private final BlockingQueue<Runnable> inbox = new ArrayBlockingQueue<>(INBOX_MAX);
     private final Lease lease;
     private final Plans plans;
+    private final Health health = new Health();
+    private final Clock clock = new Clock();
 
     /** Two of its threads watch and keep the lease. */
     private final ExecutorService threads = Executors.newFixedThreadPool(CALLS_MAX + 2, work -> {
@@ -80,7 +83,7 @@ public final class Scheduler {
         this.client = client;
         this.lease = new Lease(name, client, this::millis);
         this.plans = new Plans(name, client);
-        this.cache = new Cache(name, "");
+        this.cache = new Cache(name, "", clock);
     }
 
     /**
@@ -105,7 +108,7 @@ public final class Scheduler {
      * @throws SurestateException the cluster refuses this caller
      */
     public void run() {
-        start(() -> lease.keep(() -> inbox.offer(this::wake)));
+        start(() -> lease.keep(() -> inbox.offer(this::wake), this::isHealthy));
         start(this::watch);
         try {
             while (true) {
@@ -167,17 +170,31 @@ public final class Scheduler {
         roundAt = 0;
     }
 
+    /** Runs on the lease's thread, which also tells the owners of the jobs if the function hangs. */
+    private boolean isHealthy() {
+        String reason =
+                "its scheduler has not decided within " + TimeUnit.MILLISECONDS.toSeconds(Health.HANG_MILLIS) + " s";
+        health.stalledJobs(millis()).stream().limit(STALLED_REPORTS_MAX).forEach(job -> report(job, reason));
+        return health.isHealthy(millis());
+    }
+
     private void watch() throws InterruptedException, ExecutionException {
         String tenant = lease.tenant();
         WatchRequest.Builder request = WatchRequest.newBuilder().setInitialList(true);
         request.getFilterBuilder().setJobs(true).setNodes(true).setAllocations(true);
         Duration patience = Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS);
         try (ResumingWatch watch = new ResumingWatch(client, request.build(), patience)) {
-            Cache listing = new Cache(name, tenant);
+            Cache listing = new Cache(name, tenant, clock);
+            long offset = 0;
             while (!Thread.currentThread().isInterrupted()) {
                 WatchBatch batch = next(watch).orElse(null);
                 if (batch == null) {
                     continue;
+                }
+                if (!batch.events().isEmpty() && watch.wallOffsetMillis() != offset) {
+                    long changed = watch.wallOffsetMillis();
+                    inbox.put(() -> clock.wallOffsetMillis = changed);
+                    offset = changed;
                 }
                 if (batch.kind() == WatchBatch.Kind.CHANGES) {
                     inbox.put(() -> {
@@ -187,7 +204,7 @@ public final class Scheduler {
                     });
                     continue;
                 }
-                Cache listed = batch.kind() == WatchBatch.Kind.LIST_BEGINS ? new Cache(name, tenant) : listing;
+                Cache listed = batch.kind() == WatchBatch.Kind.LIST_BEGINS ? new Cache(name, tenant, clock) : listing;
                 listing = listed;
                 listed.apply(batch.events(), batch.revision());
                 if (batch.kind() == WatchBatch.Kind.LIST_ENDS) {
@@ -229,8 +246,11 @@ public final class Scheduler {
                 pending.add(job);
             }
         }
-        if (!pending.isEmpty()) {
+        if (!pending.isEmpty() || clock.isDue(clusterMillis)) {
             round(pending, clusterMillis, List.of());
+        }
+        if (clock.wakeMillis > 0) {
+            roundAt = Math.min(roundAt, now + clock.wakeMillis - clusterMillis);
         }
     }
 
@@ -247,20 +267,27 @@ public final class Scheduler {
 
     private void round(List<PendingJob> jobs, long clusterMillis, List<Allocation> leaving) {
         List<Round.Decision> decisions;
+        health.begin(jobs, millis());
         try {
             decisions = new Round(cache, jobs, clusterMillis, this::placeGang, leaving).run(function);
         } catch (RuntimeException failed) {
             LOG.error("the function has failed; its placements of this round are dropped", failed);
+            health.end(true, millis());
             pausedUntil = millis() + ROUND_MILLIS;
+            // A round that only the timer has caused is repeated too.
+            clock.wakeMillis = clusterMillis;
             String reason = "its scheduler has failed with " + failed.getClass().getSimpleName();
             jobs.forEach(job -> job.reason = reason);
             return;
         }
+        health.end(false, millis());
         long revision = cache.revision();
-        for (List<Round.Decision> plan : Plans.split(decisions)) {
+        for (List<List<Round.Decision>> sequence : Plans.sequences(decisions)) {
             start(() -> {
-                for (Plans.Refusal refusal : plans.commit(plan, revision)) {
-                    inbox.put(() -> backOff(refusal));
+                for (List<Round.Decision> plan : sequence) {
+                    for (Plans.Refusal refusal : plans.commit(plan, revision)) {
+                        inbox.put(() -> backOff(refusal));
+                    }
                 }
             });
         }
@@ -271,7 +298,12 @@ public final class Scheduler {
     }
 
     private void backOff(Plans.Refusal refusal) {
-        PendingJob job = refusal.job();
+        PendingJob job = refusal.decision().job();
+        if (refusal.decision().preempts()) {
+            LOG.info("job {} is not preempted: {}", job.name(), refusal.reason());
+            cache.unassume(job.uid());
+            return;
+        }
         if (!cache.waits(job)) {
             return;
         }
@@ -295,18 +327,20 @@ public final class Scheduler {
             if (job.moving() || cache.assumed().containsKey(job.uid()) || now < job.reportAt) {
                 continue;
             }
-            String reason = job.reason
-                    .substring(0, Math.min(job.reason.length(), REASON_CHARS_MAX))
-                    .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
+            String reason = Plans.printable(job.reason, REASON_CHARS_MAX);
             if (!reason.equals(job.message().getStatus().getSchedulerReason())) {
                 job.reportAt = now + REASON_INTERVAL.toMillis();
                 reportsAt += REASON_COST_MILLIS;
-                SetPendingReasonRequest.Builder request =
-                        SetPendingReasonRequest.newBuilder().setJob(job.uid()).setReason(reason);
-                request.getHeaderBuilder().setTenant(job.tenant());
-                start(() -> report(request.build()));
+                report(job, reason);
             }
         }
+    }
+
+    private void report(PendingJob job, String reason) {
+        SetPendingReasonRequest.Builder request =
+                SetPendingReasonRequest.newBuilder().setJob(job.uid()).setReason(reason);
+        request.getHeaderBuilder().setTenant(job.tenant());
+        start(() -> report(request.build()));
     }
 
     private void report(SetPendingReasonRequest request) {

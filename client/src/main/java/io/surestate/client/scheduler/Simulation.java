@@ -24,14 +24,14 @@ final class Simulation {
     /** Returns when the run is over. */
     static void run(Path socket, String name, Consumer<Round> function) {
         try (FramedChannel simulator = new FramedChannel(SocketChannel.open(UnixDomainSocketAddress.of(socket)))) {
-            Cache cache = new Cache(name, "");
+            Cache cache = new Cache(name, "", new Clock());
             Optional<SimulatorMessage> current =
                     exchange(simulator, SchedulerMessage.newBuilder().setName(name));
             while (current.isPresent()) {
                 WatchResponse changes = current.get().getRound();
                 cache.apply(changes.getEventsList(), changes.getRevision());
                 Plan.Builder plan = Plan.newBuilder().setScheduler(name);
-                if (!cache.waiting().isEmpty()) {
+                if (!cache.waiting().isEmpty() || cache.clock().isDue(changes.getTimeMillis())) {
                     new Round(
                                     cache,
                                     cache.waiting(),
@@ -41,7 +41,8 @@ final class Simulation {
                             .run(function)
                             .forEach(decision -> plan.addGangs(decision.gang()));
                 }
-                current = exchange(simulator, SchedulerMessage.newBuilder().setPlan(plan));
+                current = exchange(
+                        simulator, SchedulerMessage.newBuilder().setPlan(plan).setWakeMillis(cache.clock().wakeMillis));
             }
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);

@@ -1,5 +1,6 @@
 package io.surestate.client.scheduler;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
@@ -54,6 +55,11 @@ public final class Task {
     /** Its place in its group. */
     public int index() {
         return index;
+    }
+
+    /** Returns whether its elastic group can start without it. */
+    public boolean optional() {
+        return index >= GroupSize.min(group);
     }
 
     public long cpuMilli() {

@@ -2,7 +2,10 @@ package io.surestate.client.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
@@ -25,7 +28,7 @@ class RoundTest {
             .setCount(1)
             .build();
 
-    private final Cache cache = new Cache("mine", "");
+    private final Cache cache = new Cache("mine", "", new Clock());
     private final List<PlaceGangRequest> asked = new ArrayList<>();
 
     @BeforeEach
@@ -138,5 +141,116 @@ class RoundTest {
                         request.getJobUid() + " after " + request.getAssumed(0).getJobUid())
                 .containsExactly("b after a", "d after a");
         assertThat(others).extracting(job -> job.reason).containsOnly("full");
+    }
+
+    private void running(String uid, String scheduler, int... ordinals) {
+        Job.Builder job = Job.newBuilder().setUid(uid).setCreatedMillis(72_100);
+        job.getSpecBuilder().setScheduler(scheduler);
+        job.getStatusBuilder()
+                .setPhase(JobPhase.JOB_PHASE_RUNNING)
+                .setEarlierAttemptsMillis(300)
+                .setAllocatedClusterMillis(900);
+        Allocation.Builder held =
+                Allocation.newBuilder().setId(uid).setNode("n").setState(AllocationState.ALLOCATION_STATE_BOUND);
+        held.getTaskBuilder().setJobUid(uid);
+        for (int ordinal : ordinals) {
+            held.getClaimBuilder().addDevicesBuilder().setOrdinal(ordinal).setMilli(1_000);
+        }
+        cache.apply(
+                List.of(
+                        WatchEvent.newBuilder().setJob(job).build(),
+                        WatchEvent.newBuilder().setAllocation(held).build()),
+                2);
+    }
+
+    @Test
+    void onlyTheVictimsWhoseResourcesAreTakenAreEvicted() {
+        running("a", "mine", 0, 1);
+        running("b", "mine", 2, 3);
+        PendingJob job = job("c", 1, 0, GPU);
+
+        List<Round.Decision> decisions = decide(round -> {
+            round.preemptible().forEach(victim -> round.preempt(victim, "for\nc"));
+            round.place(job.tasks().get(0), round.nodes().get(0));
+            assertThat(round.preemptible().stream().map(round::reprieve)).containsExactly(false, true);
+            assertThat(round.nodes().get(0).deviceMilli()).isEqualTo(1_000);
+        });
+
+        assertThat(decisions.get(0).gang().getEvictionsList())
+                .extracting(one -> one.getAllocation().getId() + " " + one.getReason())
+                .containsExactly("a for c");
+        assertThat(decisions.get(1).gang().getNominate()).isTrue();
+        assertThat(Plans.sequences(decisions))
+                .containsExactly(List.of(decisions.subList(0, 1), decisions.subList(1, 2)));
+        assertThat(cache.running()).extracting(RunningJob::uid).containsExactly("b");
+        assertThat(free()).isZero();
+    }
+
+    @Test
+    void aVictimFreesNoQuarantinedDeviceAndThePlacerKnowsIt() {
+        WatchEvent.Builder event = WatchEvent.newBuilder()
+                .setNode(cache.nodes().values().iterator().next().message());
+        event.getNodeBuilder().getStatusBuilder().addQuarantinedBuilder().setOrdinal(0);
+        cache.apply(List.of(event.build()), 2);
+        running("a", "mine", 0, 1, 2, 3);
+        PendingJob job = job("b", 1, 0, GPU);
+
+        decide(round -> {
+            round.placeBuiltin(job);
+            round.preempt(round.preemptible().get(0));
+            assertThat(round.nodes().get(0).deviceMilli()).isEqualTo(3_000);
+            round.placeBuiltin(job);
+        });
+
+        assertThat(asked).extracting(PlaceGangRequest::getAssumedCount).containsExactly(0, 1);
+    }
+
+    @Test
+    void theJobsOfOtherSchedulersAreSeenAndNotPreempted() {
+        running("a", "default", 0, 1);
+
+        assertThatThrownBy(() -> decide(round -> {
+                    assertThat(round.runningJobs())
+                            .extracting(RunningJob::deviceMilli)
+                            .containsExactly(2_000L);
+                    round.preempt(round.runningJobs().get(0));
+                }))
+                .hasMessageContaining("one of round.preemptible()");
+    }
+
+    @Test
+    void timesSpanAttemptsAndBothClocks() {
+        running("a", "mine", 0);
+        cache.clock().nowMillis = 1_000;
+        cache.clock().wallOffsetMillis = 72_000;
+
+        assertThat(cache.running())
+                .extracting(RunningJob::runMillis, RunningJob::waitedMillis)
+                .containsExactly(tuple(400L, 500L));
+    }
+
+    @Test
+    void theEarliestTimerOfTheLastRoundCounts() {
+        decide(round -> List.of(30L, 10L, 20L).forEach(round::wakeAfter));
+        assertThat(cache.clock().wakeMillis).isEqualTo(10);
+        decide(round -> {});
+        assertThat(cache.clock().wakeMillis).isZero();
+        assertThatThrownBy(() -> decide(round -> round.wakeAfter(Long.MAX_VALUE)))
+                .hasMessageContaining("0 to a year");
+    }
+
+    @Test
+    void aCopyThatHangsYieldsAndNamesItsJobsOnce() {
+        Health health = new Health();
+        List<PendingJob> jobs = List.of(job("a", 1, 0, GPU));
+        health.begin(jobs, 0);
+
+        assertThat(health.isHealthy(59_999)).isTrue();
+        assertThat(health.stalledJobs(59_999)).isEmpty();
+        assertThat(health.isHealthy(60_000)).isFalse();
+        assertThat(health.stalledJobs(60_000)).isEqualTo(jobs);
+        assertThat(health.stalledJobs(60_001)).isEmpty();
+        health.end(false, 70_000);
+        assertThat(health.isHealthy(70_000)).isTrue();
     }
 }

@@ -48,7 +48,7 @@ public final class BuiltinPlacer {
                     .build();
         }
         Job job = entry.job();
-        ClusterState state = withAssumed(committed, request.getAssumedList());
+        ClusterState state = withAssumed(withoutVictims(committed, request.getAssumedList()), request.getAssumedList());
         scheduler.show(
                 runs(job)
                         ? PlacementViews.without(state, NodeSignals.NONE, PlacementView.Reserved.NOTHING, entry)
@@ -87,6 +87,23 @@ public final class BuiltinPlacer {
                         state.policy().reservations(),
                         clusterMillis + state.meta().getWallOffsetMillis())
                 .closedTo(new TenantTree(state.policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
+    }
+
+    /** Evicts and stops the victims in a copy of the state. A victim that has gone since is only a conflict. */
+    private static ClusterState withoutVictims(ClusterState state, List<GangPlacement> assumed) {
+        List<GangPlacement> evicting = assumed.stream()
+                .filter(gang -> gang.getPlacementsCount() == 0 && gang.getMove().isEmpty())
+                .toList();
+        if (evicting.isEmpty()) {
+            return state;
+        }
+        VirtualCluster copy = VirtualCluster.of(state);
+        Set<String> victims = copy.victims(evicting);
+        Plan.Builder plan =
+                Plan.newBuilder().setScheduler(Names.SCHEDULER_DEFAULT).setMode(PlanMode.PLAN_MODE_PER_GROUP);
+        copy.apply(Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan.addAllGangs(evicting))));
+        victims.forEach(copy::stop);
+        return copy.state();
     }
 
     /** Commits the claims to a copy of the state under names, since the ledger takes the gang of a job only whole. */

@@ -2,6 +2,7 @@ package io.surestate.scheduler.virtual;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
@@ -31,9 +32,12 @@ import io.surestate.statemachine.state.Conservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A cluster without servers and agents. Commands go straight to the core with which servers apply them, and
@@ -131,6 +135,20 @@ public final class VirtualCluster {
                     ErrorCode.ERROR_CODE_PLAN_CONFLICT,
                     outcome.getPlan().getConflicts(0).getMessage());
         }
+    }
+
+    /** Returns the uids of the jobs whose allocations these gangs would evict. */
+    public Set<String> victims(List<GangPlacement> gangs) {
+        return gangs.stream()
+                .flatMap(gang -> gang.getEvictionsList().stream())
+                .flatMap(one -> state
+                        .allocation(
+                                one.getAllocation().getNode(),
+                                one.getAllocation().getId())
+                        .stream())
+                .filter(Allocation::hasTask)
+                .map(allocation -> allocation.getTask().getJobUid())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Reports a job's allocated tasks as running. */

@@ -4,6 +4,8 @@ import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.ProcessorCapacity;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.sim.Progress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
@@ -12,12 +14,21 @@ import java.util.PriorityQueue;
 public final class BatchReplay {
     private static final int REPORT_EVERY = 1_024;
 
+    /** After so many passes in which neither a job nor the log has advanced, the replay is stuck. */
+    private static final int IDLE_PASSES_MAX = 10_000;
+
     private final EventOrder events;
     private final JobLog log;
     private final Progress progress;
     private final Dispatcher dispatcher;
     private final Measures measures;
     private final PriorityQueue<Run> running = new PriorityQueue<>();
+
+    /** The seconds of work that each preempted job has left. */
+    private final Map<Long, Long> unfinished = new HashMap<>();
+
+    private long last;
+    private int idlePasses;
     private int next;
     private long starts;
     private int ended;
@@ -71,8 +82,15 @@ public final class BatchReplay {
 
     /** Plays everything. */
     public Replayed play() {
-        while (next < log.size() || !running.isEmpty()) {
+        while (next < log.size()
+                || !running.isEmpty()
+                || (dispatcher.pending() > 0 && dispatcher.wakeAt() < Long.MAX_VALUE)) {
             long now = Math.min(nextSubmission(), nextEnd());
+            if (dispatcher.wakeAt() < now) {
+                wake(dispatcher.wakeAt());
+                continue;
+            }
+            idlePasses = 0;
             switch (events) {
                 case TOGETHER -> together(now);
                 case ONE_BY_ONE -> oneByOne(now);
@@ -96,6 +114,16 @@ public final class BatchReplay {
     private long nextEnd() {
         Run first = running.peek();
         return first == null ? Long.MAX_VALUE : first.end;
+    }
+
+    private void wake(long now) {
+        boolean advanced =
+                now > last && (next < log.size() || running.stream().anyMatch(run -> run.left(now) < run.work));
+        idlePasses = advanced ? 0 : idlePasses + 1;
+        if (idlePasses > IDLE_PASSES_MAX) {
+            throw dispatcher.stuck();
+        }
+        pass(now);
     }
 
     private void together(long now) {
@@ -139,17 +167,31 @@ public final class BatchReplay {
         if (!run.expired) {
             dispatcher.release(run.job, now);
         }
-        dispatcher.ended(run.job, run.end - run.start);
+        long ran = log.run((int) run.job.id());
+        dispatcher.ended(run.job, ran);
+        measures.ended(run.job, now, ran);
         if (++ended % REPORT_EVERY == 0) {
             progress.done(REPORT_EVERY);
         }
     }
 
     private void pass(long now) {
-        for (QueuedJob job : dispatcher.pass(now)) {
-            long ran = log.run((int) job.id());
-            running.add(new Run(job, now, now + ran, starts++));
-            measures.started(job, now, ran);
+        last = now;
+        Dispatcher.Pass pass = dispatcher.pass(now);
+        for (QueuedJob job : pass.preempted()) {
+            Run run = running.stream()
+                    .filter(one -> one.job.id() == job.id())
+                    .findAny()
+                    .orElseThrow();
+            running.remove(run);
+            unfinished.put(job.id(), run.left(now));
+            measures.preempted();
+        }
+        for (QueuedJob job : pass.started()) {
+            Long left = unfinished.remove(job.id());
+            long work = left == null ? log.run((int) job.id()) : left;
+            long restart = left == null ? 0 : dispatcher.restartSeconds();
+            running.add(new Run(job, now, now + restart + work, work, starts++));
         }
         measures.at(now, dispatcher.pending(), dispatcher.total() - dispatcher.free());
     }
@@ -158,14 +200,21 @@ public final class BatchReplay {
         private final QueuedJob job;
         private final long start;
         private final long end;
+        private final long work;
         private final long order;
         private boolean expired;
 
-        Run(QueuedJob job, long start, long end, long order) {
+        Run(QueuedJob job, long start, long end, long work, long order) {
+            this.work = work;
             this.job = job;
             this.start = start;
             this.end = end;
             this.order = order;
+        }
+
+        /** Returns the seconds of work that are still to do. */
+        long left(long now) {
+            return Math.min(work, end - now);
         }
 
         @Override

@@ -15,6 +15,7 @@ final class Measures {
     private final StepCurve waiting = new StepCurve();
     private final StepCurve busy = new StepCurve();
     private int jobs;
+    private long preemptions;
     private double waitSum;
     private long waitMax;
     private double area;
@@ -26,14 +27,19 @@ final class Measures {
         this.processors = processors;
     }
 
-    void started(QueuedJob job, long now, long ran) {
-        long wait = now - job.submitted();
+    /** A job has waited for all the time in which it made no progress. */
+    void ended(QueuedJob job, long now, long ran) {
+        long wait = now - ran - job.submitted();
         slowdowns[jobs++] = Math.max(1, (wait + ran) / Math.max((double) ran, SHORT_SECONDS));
         waitSum += wait;
         waitMax = Math.max(waitMax, wait);
         area += (double) ran * job.processors();
         begin = Math.min(begin, job.submitted());
-        end = Math.max(end, now + ran);
+        end = Math.max(end, now);
+    }
+
+    void preempted() {
+        preemptions++;
     }
 
     void at(long now, int inQueue, int inUse) {
@@ -50,7 +56,7 @@ final class Measures {
         double p99 = slowdowns[(int) Math.ceil(P99 * jobs) - 1];
         long span = end - begin;
         QueueOutcome outcome = new QueueOutcome(
-                jobs, mean, p99, span == 0 ? 0 : area / processors / span, waitSum / jobs, waitMax, span);
+                jobs, mean, p99, span == 0 ? 0 : area / processors / span, waitSum / jobs, waitMax, span, preemptions);
         return new Replayed(outcome, waiting.points(), busy.points(), slowdowns);
     }
 }

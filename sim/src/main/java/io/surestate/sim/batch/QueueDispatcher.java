@@ -27,8 +27,8 @@ record QueueDispatcher(JobQueue queue, Machine machine) implements Dispatcher {
     }
 
     @Override
-    public List<QueuedJob> pass(long now) {
-        return queue.pass(now, machine);
+    public Pass pass(long now) {
+        return new Pass(List.of(), queue.pass(now, machine));
     }
 
     @Override

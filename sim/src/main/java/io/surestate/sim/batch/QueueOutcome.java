@@ -12,6 +12,7 @@ import java.util.function.ToDoubleFunction;
  * @param waitSeconds mean
  * @param maxWaitSeconds the longest
  * @param makespanSeconds from the first submission to the last end
+ * @param preemptions how often a job was preempted
  */
 public record QueueOutcome(
         long jobs,
@@ -20,9 +21,10 @@ public record QueueOutcome(
         double utilization,
         double waitSeconds,
         double maxWaitSeconds,
-        double makespanSeconds) {
+        double makespanSeconds,
+        long preemptions) {
 
-    /** The mean of each figure; jobs are added up, and the longest wait is the longest of all. */
+    /** The mean of each figure; jobs and preemptions are added up, and the longest wait is the longest of all. */
     public static QueueOutcome mean(List<QueueOutcome> outcomes) {
         return new QueueOutcome(
                 outcomes.stream().mapToLong(QueueOutcome::jobs).sum(),
@@ -34,7 +36,8 @@ public record QueueOutcome(
                         .mapToDouble(QueueOutcome::maxWaitSeconds)
                         .max()
                         .orElseThrow(),
-                mean(outcomes, QueueOutcome::makespanSeconds));
+                mean(outcomes, QueueOutcome::makespanSeconds),
+                outcomes.stream().mapToLong(QueueOutcome::preemptions).sum());
     }
 
     private static double mean(List<QueueOutcome> outcomes, ToDoubleFunction<QueueOutcome> figure) {

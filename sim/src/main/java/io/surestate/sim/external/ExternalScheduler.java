@@ -23,6 +23,7 @@ public final class ExternalScheduler implements AutoCloseable {
     private final String name;
     private final BuiltinPlacer placer = new BuiltinPlacer();
     private final WatchResponse.Builder changes = WatchResponse.newBuilder();
+    private long wakeMillis;
 
     /** Starts the command. The jobs that the cluster has by now stay as they are, and the scheduler sees only their allocations. */
     public ExternalScheduler(String command, VirtualCluster cluster) {
@@ -65,7 +66,7 @@ public final class ExternalScheduler implements AutoCloseable {
         return cluster.submit(own.build()).getUid();
     }
 
-    /** Has it decide once. Returns the gangs that it has placed, which are yet to be committed. */
+    /** Has it decide once. Returns its evictions and the gangs that it has placed, which are yet to be committed. */
     public List<GangPlacement> round() {
         changes.setRevision(cluster.revision()).setTimeMillis(cluster.timeMillis());
         process.write(SimulatorMessage.newBuilder().setRound(changes));
@@ -74,11 +75,17 @@ public final class ExternalScheduler implements AutoCloseable {
             SchedulerMessage message =
                     process.read(SchedulerMessage.MessageCase.PLAN, SchedulerMessage.MessageCase.PLACE_GANG);
             if (message.hasPlan()) {
+                wakeMillis = message.getWakeMillis();
                 return message.getPlan().getGangsList();
             }
             process.write(SimulatorMessage.newBuilder()
                     .setPlaceGang(placer.place(cluster.state(), cluster.timeMillis(), message.getPlaceGang())));
         }
+    }
+
+    /** Returns the time by which it wants its next round, or 0. */
+    public long wakeMillis() {
+        return wakeMillis;
     }
 
     /** Commits a gang of its last round. */

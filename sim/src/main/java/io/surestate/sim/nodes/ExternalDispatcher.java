@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /** Has a user's scheduler start the jobs of one replay. Each processor of a job is a task. Not thread-safe. */
@@ -36,14 +37,22 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
     private final IntFunction<Job> form;
     private final Optional<GangMeasures> measures;
     private final ExternalScheduler scheduler;
-    private final Map<String, QueuedJob> pending = new HashMap<>();
     private final Map<Long, Running> running = new HashMap<>();
+    private final Map<String, QueuedJob> byUid = new HashMap<>();
+    private final long restartSeconds;
     private int used;
+    private long wakeAt = Long.MAX_VALUE;
 
     private record Running(String uid, List<String> nodes) {}
 
     private ExternalDispatcher(
-            String command, VirtualCluster cluster, int total, IntFunction<Job> form, Optional<GangMeasures> measures) {
+            String command,
+            VirtualCluster cluster,
+            int total,
+            IntFunction<Job> form,
+            Optional<GangMeasures> measures,
+            long restartSeconds) {
+        this.restartSeconds = restartSeconds;
         this.cluster = cluster;
         this.total = total;
         this.form = form;
@@ -52,18 +61,19 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
     }
 
     /** Starts the command for a replay on described nodes. */
-    public static ExternalDispatcher onNodes(String command, GangCluster nodes, GangForm form) {
+    public static ExternalDispatcher onNodes(String command, GangCluster nodes, GangForm form, long restartSeconds) {
         int mostFree = nodes.mostFree(form.pack());
         return new ExternalDispatcher(
                 command,
                 nodes.begin(),
                 nodes.total(),
                 size -> form.job("", nodes.kind(), size, mostFree),
-                Optional.of(GangMeasures.of(nodes, form)));
+                Optional.of(GangMeasures.of(nodes, form)),
+                restartSeconds);
     }
 
     /** Starts the command for a replay on counted GPUs or cores. They are spread over nodes, of which a job may use any. */
-    public static ExternalDispatcher counted(String command, int total, boolean gpus) {
+    public static ExternalDispatcher counted(String command, int total, boolean gpus, long restartSeconds) {
         int each = gpus ? GPUS_PER_NODE : CORES_PER_NODE;
         if (total > (long) each * NodeLimits.NODES_MAX) {
             throw new SchedulerFailure(
@@ -90,7 +100,8 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
                     }
                     return job.build();
                 },
-                Optional.empty());
+                Optional.empty(),
+                restartSeconds);
     }
 
     /** The name that the scheduler has given itself. */
@@ -115,7 +126,7 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
 
     @Override
     public int pending() {
-        return pending.size();
+        return byUid.size() - running.size();
     }
 
     @Override
@@ -130,46 +141,92 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
             request.getSpecBuilder().addLabelsBuilder().setKey("user").setValue(Integer.toString(job.user()));
         }
         cluster.advance(job.submitted() * SECOND_MILLIS);
-        pending.put(scheduler.submit(request.build()), job);
+        byUid.put(scheduler.submit(request.build()), job);
     }
 
     @Override
-    public List<QueuedJob> pass(long now) {
-        if (pending.isEmpty()) {
-            return List.of();
+    public Pass pass(long now) {
+        Pass pass = new Pass(new ArrayList<>(), new ArrayList<>());
+        if (pending() == 0 && now < wakeAt) {
+            return pass;
         }
         cluster.advance(now * SECOND_MILLIS);
-        List<QueuedJob> started = new ArrayList<>();
         for (GangPlacement gang : scheduler.round()) {
+            Set<String> victims = cluster.victims(List.of(gang));
             scheduler.commit(gang);
-            QueuedJob job = pending.remove(gang.getJobUid());
-            if (job == null) {
-                throw new SchedulerFailure("placed a gang without a job (expected: only the jobs of the trace)");
+            for (String uid : victims) {
+                cluster.stop(uid);
+                free(job(uid), now);
+                pass.preempted().add(job(uid));
             }
-            cluster.start(gang.getJobUid());
-            List<String> nodes = gang.getPlacementsList().stream()
-                    .sorted(Comparator.comparingInt(Placement::getIndex))
-                    .map(Placement::getNode)
-                    .toList();
-            running.put(job.id(), new Running(gang.getJobUid(), nodes));
-            used += job.processors();
-            measures.ifPresent(all -> all.started(nodes, now));
-            started.add(job);
+            if (gang.getPlacementsCount() > 0) {
+                pass.started().add(start(gang, now));
+            }
         }
-        return started;
+        // As on a cluster, the victims' return to the queue causes another round.
+        wakeAt = pass.preempted().isEmpty() ? timer(now) : now;
+        return pass;
+    }
+
+    /** Traces have whole seconds. */
+    private long timer(long now) {
+        long millis = scheduler.wakeMillis();
+        return millis == 0 ? Long.MAX_VALUE : Math.max(now + 1, (millis - 1) / SECOND_MILLIS + 1);
+    }
+
+    private QueuedJob job(String uid) {
+        QueuedJob job = byUid.get(uid);
+        if (job == null) {
+            throw new SchedulerFailure("decided on a gang of no job of the trace (expected: only those)");
+        }
+        return job;
+    }
+
+    private QueuedJob start(GangPlacement gang, long now) {
+        QueuedJob job = job(gang.getJobUid());
+        cluster.start(gang.getJobUid());
+        List<String> nodes = gang.getPlacementsList().stream()
+                .sorted(Comparator.comparingInt(Placement::getIndex))
+                .map(Placement::getNode)
+                .toList();
+        running.put(job.id(), new Running(gang.getJobUid(), nodes));
+        used += job.processors();
+        measures.ifPresent(all -> all.started(nodes, now));
+        return job;
+    }
+
+    /** Returns the job's uid. */
+    private String free(QueuedJob job, long now) {
+        Running ended = Objects.requireNonNull(running.remove(job.id()));
+        used -= job.processors();
+        measures.ifPresent(all -> all.ended(ended.nodes(), now));
+        return ended.uid();
+    }
+
+    @Override
+    public long wakeAt() {
+        return wakeAt;
+    }
+
+    @Override
+    public long restartSeconds() {
+        return restartSeconds;
     }
 
     @Override
     public void release(QueuedJob job, long now) {
-        Running ended = Objects.requireNonNull(running.remove(job.id()));
+        String uid = free(job, now);
         cluster.advance(now * SECOND_MILLIS);
-        cluster.finish(ended.uid());
-        used -= job.processors();
-        measures.ifPresent(all -> all.ended(ended.nodes(), now));
+        cluster.finish(uid);
+        byUid.remove(uid);
     }
 
     @Override
     public RuntimeException stuck() {
+        if (wakeAt < Long.MAX_VALUE) {
+            return new SchedulerFailure(
+                    "keeps preempting or setting its timer while no job makes progress (expected: it lets jobs run, for longer than --restart-time)");
+        }
         return new SchedulerFailure("left " + Words.counted(pending(), "job")
                 + " pending on the idle cluster at the end of the trace (expected: it places every job)");
     }

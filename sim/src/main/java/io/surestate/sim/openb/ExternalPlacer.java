@@ -54,6 +54,9 @@ final class ExternalPlacer implements PodPlacer {
         long begun = nanos.getAsLong();
         List<GangPlacement> gangs = scheduler.round();
         decided.accept(nanos.getAsLong() - begun);
+        if (!cluster.victims(gangs).isEmpty()) {
+            throw new SchedulerFailure("preempted a pod (expected: that only on a trace with times, such as philly:)");
+        }
         gangs.forEach(scheduler::commit);
         if (gangs.isEmpty()) {
             cluster.apply(Envelope.newBuilder()

@@ -202,7 +202,9 @@ public final class InflationExperiment {
         List<Double> means() {
             List<Double> means = new ArrayList<>();
             for (int i = 0; i < sums.size(); i++) {
-                means.add(counts.get(i) == 0 ? Double.NaN : sums.get(i) / counts.get(i));
+                // Where no pod fell on a percent, the share is still the one before it.
+                double before = i == 0 ? 0 : means.get(i - 1);
+                means.add(counts.get(i) == 0 ? before : sums.get(i) / counts.get(i));
             }
             return means;
         }

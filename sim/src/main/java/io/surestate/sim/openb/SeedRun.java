@@ -7,8 +7,7 @@ import java.util.List;
  *
  * @param arrived pods that arrived
  * @param placed pods that were placed
- * @param allocationPercent by percent of arrived demand, from 0: the mean share of devices in use; NaN where no pod
- *     fell on that percent
+ * @param allocationPercent by percent of arrived demand, from 0: the mean share of devices in use
  */
 public record SeedRun(long seed, int arrived, int placed, List<Double> allocationPercent) {
     public SeedRun {

@@ -95,7 +95,7 @@ class InflationExperimentTest {
             assertThat(run.allocationPercent()).hasSizeBetween(126, 131);
             for (int percent = 0; percent < run.allocationPercent().size(); percent++) {
                 double used = run.allocationPercent().get(percent);
-                assertThat(Double.isNaN(used) || used <= percent + 0.5).isTrue();
+                assertThat(used).isBetween(0.0, percent + 0.5);
             }
         }
         assertThat(result.decisionMicrosP50()).isBetween(0.9, 1.1);

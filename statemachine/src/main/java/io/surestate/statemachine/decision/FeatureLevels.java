@@ -215,6 +215,9 @@ public final class FeatureLevels {
     /** A job records steps of the wall clock during its runs, and an array when its queued elements were cancelled. */
     public static final int ACCOUNTING_TIMES = 11;
 
+    /** A job records for how long its earlier attempts had resources. */
+    public static final int EARLIER_ATTEMPTS = 11;
+
     /** A class can give whole nodes, and a plan can start a job in another of the partitions that it names. */
     public static final int CLASS_CHOICES = 11;
 

@@ -72,6 +72,9 @@ public final class GangEnd {
                 .setPlannedStop(false)
                 .setNotBeforeMillis(notBeforeMillis);
         endRun(txn, edit, entry.tasks(), false);
+        if (txn.hasLevel(FeatureLevels.EARLIER_ATTEMPTS)) {
+            edit.status().setEarlierAttemptsMillis(job.getStatus().getEarlierAttemptsMillis() + allocatedFor(txn, job));
+        }
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_RESTARTING,
                 job.getStatus().hasCheckpoint()
@@ -81,6 +84,12 @@ public final class GangEnd {
                                 ? "resumes from the state that it has saved"
                                 : "starts afresh, no checkpoint was committed");
         edit.commit();
+    }
+
+    /** The job's age bounds the result, since an attempt that began below feature level 9 has no start in cluster time. */
+    private static long allocatedFor(StateTransaction txn, Job job) {
+        long millis = txn.timeMillis() - job.getStatus().getAllocatedClusterMillis();
+        return Math.max(0, Math.min(millis, txn.timestampMillis() - job.getCreatedMillis()));
     }
 
     private static JobTransition toNextAttempt(JobEntry entry, boolean nominated) {

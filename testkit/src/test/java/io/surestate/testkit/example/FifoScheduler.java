@@ -6,7 +6,7 @@ import io.surestate.client.scheduler.Scheduler;
 import io.surestate.client.scheduler.Task;
 import java.util.Optional;
 
-/** Starts jobs strictly in order, like {@code fifo_scheduler.py}. It fails at a job named poison. */
+/** Starts jobs strictly in order, like {@code fifo_scheduler.py}. It fails at a job named poison, unless IMMUNE is set. */
 public final class FifoScheduler {
     private FifoScheduler() {}
 
@@ -14,7 +14,7 @@ public final class FifoScheduler {
         Scheduler.run("fifo", round -> {
             System.out.println("what a scheduler prints disturbs nothing");
             for (PendingJob job : round.jobs()) {
-                if (job.name().equals("poison")) {
+                if (job.name().equals("poison") && System.getenv("IMMUNE") == null) {
                     throw new ArithmeticException(job.name());
                 }
                 for (Task task : job.tasks()) {

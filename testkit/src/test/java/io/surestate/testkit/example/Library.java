@@ -37,6 +37,13 @@ enum Library {
         return this == JAVA ? java(FifoScheduler.class.getName()) : python("testkit/src/test/python/fifo_scheduler.py");
     }
 
+    /** Returns a scheduler that preempts jobs once they have had so many GPU hours. */
+    List<String> tiresias(String hours) throws IOException, InterruptedException {
+        return this == JAVA
+                ? java(PreemptingScheduler.class.getName(), hours)
+                : python("conf/examples/scheduler/tiresias.py", hours);
+    }
+
     private static List<String> java(String... arguments) {
         return Stream.concat(JVM.stream(), Stream.of(arguments)).toList();
     }

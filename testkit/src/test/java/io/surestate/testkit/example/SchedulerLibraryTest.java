@@ -7,6 +7,7 @@ import io.surestate.api.Tokens;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListHistoryRequest;
@@ -202,6 +203,9 @@ class SchedulerLibraryTest {
         awaitReason(apart, "node");
         assertThat(job(held).getJob().getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
 
+        String elastic = submit("elastic", "", "count: 5, minCount: 2, " + WHOLE_NODE + ", " + BRIEFLY);
+        awaitSuccess(elastic);
+
         // Three of four nodes: the gang can only move if it keeps two of its own.
         String gang = submit("gang", "tenant: physics", "count: 3, " + WHOLE_NODE + ", " + FOREVER);
         String drained = await().atMost(SOON)
@@ -278,6 +282,41 @@ class SchedulerLibraryTest {
         await().atMost(SOON).until(() -> !active.isActive());
         standby.close();
         awaitTakeover(library + " after SIGKILL", "killed");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    void preemptsAnElasticJobOfAnotherTenantAndRemembersItsRunTime(Library library) throws Exception {
+        List<String> command = library.tiresias("0.01");
+        scheduler = "tiresias";
+        startServers(1);
+        startNodes(2);
+        SchedulerCopy copy = start(command, Map.of());
+        String old = submit("old", "tenant: physics", "count: 2, minCount: 1, " + WHOLE_NODE + ", " + FOREVER);
+        await().atMost(SOON).until(() -> nodesOf(old).size() == 2);
+
+        awaitSuccess(submit("young", "tenant: biology", "count: 2, " + WHOLE_NODE + ", " + BRIEFLY));
+
+        await().atMost(SOON).until(() -> !nodesOf(old).isEmpty());
+        JobStatus status = job(old).getJob().getStatus();
+        assertThat(status.getPreemptions()).isOne();
+        // 16 GPUs have had a hundredth of a GPU hour after 2,250 ms; the library only estimates cluster time.
+        assertThat(status.getEarlierAttemptsMillis()).isGreaterThan(2_000);
+        assertThat(ssctl("job events old --tenant physics")).contains("young has had less GPU time");
+        assertThat(copy.log()).doesNotContain("is not preempted");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    void aCopyThatKeepsFailingYieldsToAHealthyOne(Library library) throws Exception {
+        List<String> command = library.fifo();
+        scheduler = "fifo";
+        startServers(1);
+        startNodes(1);
+        start(command, Map.of()).awaitLog("is active");
+        start(command, Map.of("IMMUNE", "1")).awaitLog("stands by");
+
+        awaitSuccess(submit("poison", "", BRIEFLY));
     }
 
     private void awaitTakeover(String label, String name) {

@@ -86,6 +86,40 @@ class SchedulerTraceTest {
         assertThat(directory.resolve("mine.py.refused")).content().contains("cannot be called under ssctl simulate");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    @Tag("scheduling")
+    @Tag("smoke")
+    void aTimerPreemptsALongJobWhichKeepsItsWork(Library library) throws Exception {
+        Path jobs = Files.writeString(
+                directory.resolve("two.csv"), "num_gpu,submit_time,duration\n8,0,10000000\n8,100000,200000\n");
+
+        List<JsonNode> rows =
+                rows("--procs 8 --restart-time 30s --workload philly:" + jobs, library.tiresias("2"), "tiresias");
+
+        // The first job has had two GPU hours at 900 s. The second has then waited 800 s, and delays it by 200 s and a
+        // restart.
+        assertThat(rows.get(0).get("maxWaitSeconds").asInt()).isEqualTo(9_900);
+        assertThat(rows.get(1).get("preemptions").asInt()).isOne();
+        assertThat(rows.get(1).get("waitSeconds").asDouble()).isEqualTo((800 + 230) / 2.0);
+        assertThat(rows.get(1).get("makespanSeconds").asInt()).isEqualTo(10_230);
+    }
+
+    @Test
+    @Tag("scheduling")
+    void aSchedulerThatOnlyPreemptsOrWaitsEndsTheRun() throws Exception {
+        Path jobs =
+                Files.writeString(directory.resolve("two.csv"), "num_gpu,submit_time,duration\n1,0,9000\n1,0,9000\n");
+        String swaps =
+                "[round.preempt(job) for job in round.preemptible] + [round.place(round.jobs[0].tasks[0], round.nodes[0]), round.wake_after(1)]";
+
+        for (String body : List.of("round.wake_after(5000)", swaps)) {
+            assertThat(simulate("--procs 1 --workload philly:" + jobs, python(body))
+                            .err())
+                    .contains("no job makes progress");
+        }
+    }
+
     @Test
     void theManualBeginsWithTheExample() throws IOException {
         String example = Files.readString(Repository.file("conf/examples/scheduler/best_fit.py"));

@@ -18,7 +18,7 @@ class PythonLintTest {
             Repository.file("client/src/main/python").toString();
 
     private static final String SCHEDULER =
-            Repository.file("conf/examples/scheduler/best_fit.py").toString();
+            Repository.file("conf/examples/scheduler").toString();
 
     @Test
     void thePackageIsTypedAndFormatted() throws Exception {
