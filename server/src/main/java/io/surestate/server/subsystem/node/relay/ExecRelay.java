@@ -35,14 +35,29 @@ import org.jspecify.annotations.Nullable;
 public final class ExecRelay {
     private static final int CALLERS_MAX = 1_000;
 
-    private final AgentHub hub;
+    private final Orders orders;
     private final String self;
     private final AtomicLong ids = new AtomicLong();
     private final RelayedStreams<Caller> callers = new RelayedStreams<>("commands", CALLERS_MAX);
 
     public ExecRelay(AgentHub hub, String self) {
-        this.hub = hub;
+        this(
+                (node, order, undelivered) -> hub.onLoop(() -> {
+                    if (!hub.deliver(node, order)) {
+                        undelivered.run();
+                    }
+                }),
+                self);
+    }
+
+    ExecRelay(Orders orders, String self) {
+        this.orders = orders;
         this.self = self;
+    }
+
+    /** Sends an order to a node's agent. */
+    interface Orders {
+        void send(String node, ServerMessage order, Runnable undelivered);
     }
 
     /** Where a caller's command runs: asked of another server, or on a node of this one's. */
@@ -149,15 +164,14 @@ public final class ExecRelay {
                             .setAllocationId(allocation.allocationId())
                             .setStart(start))
                     .build();
-            hub.onLoop(() -> {
-                if (!hub.deliver(allocation.node(), order)) {
-                    fail(Refused.of(
+            orders.send(
+                    allocation.node(),
+                    order,
+                    () -> fail(Refused.of(
                                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                                     "node: " + allocation.node()
                                             + " is not connected (expected: its agent to be running)")
-                            .toGrpc());
-                }
-            });
+                            .toGrpc()));
         }
 
         /** The call to the leader ends with this one, whose context it is made in. */
@@ -236,28 +250,39 @@ public final class ExecRelay {
         }
 
         synchronized void complete() {
-            callers.remove(id);
-            if (!over) {
-                over = true;
+            if (end()) {
                 out.onCompleted();
             }
         }
 
         synchronized void fail(Throwable reason) {
-            callers.remove(id);
-            if (!over) {
-                over = true;
+            if (end()) {
                 out.onError(reason);
             }
         }
 
-        private synchronized void hangUp() {
+        /** Stops the answers, and returns whether the caller's stream was still open. */
+        private synchronized boolean end() {
             callers.remove(id);
-            over = true;
             FlowControlledRelay<ExecResponse> answers = back;
             if (answers != null) {
                 answers.end();
             }
+            boolean open = !over;
+            over = true;
+            return open;
+        }
+
+        /** Closes the agent's stream, unless that has happened. */
+        void detach() {
+            FlowControlledRelay<ExecRequest> joined = onward;
+            if (joined != null) {
+                joined.complete();
+            }
+        }
+
+        private synchronized void hangUp() {
+            var unused = end();
             FlowControlledRelay<ExecRequest> joined = onward;
             if (joined != null) {
                 joined.fail(Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, "stream: the caller hung up")
@@ -284,6 +309,7 @@ public final class ExecRelay {
     private final class Attached implements StreamObserver<ExecOutput> {
         private final ServerCallStreamObserver<ExecRequest> toAgent;
         private @Nullable Caller caller;
+        private boolean refused;
 
         Attached(ServerCallStreamObserver<ExecRequest> toAgent) {
             this.toAgent = toAgent;
@@ -300,10 +326,14 @@ public final class ExecRelay {
 
         @Override
         public void onNext(ExecOutput message) {
+            if (refused) {
+                return;
+            }
             Caller joined = caller;
             if (joined == null) {
                 joined = callers.get(message.getStreamId());
                 if (joined == null || Authorizer.nodeRefusal(joined.node).isPresent()) {
+                    refused = true;
                     toAgent.onError(Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, "stream: nobody waits for it any more")
                             .toGrpc());
                     return;
@@ -335,8 +365,8 @@ public final class ExecRelay {
             Caller joined = caller;
             if (joined != null) {
                 joined.complete();
-            }
-            if (!toAgent.isCancelled()) {
+                joined.detach();
+            } else if (!refused && !toAgent.isCancelled()) {
                 toAgent.onCompleted();
             }
         }
