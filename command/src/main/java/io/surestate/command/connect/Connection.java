@@ -24,6 +24,7 @@ import picocli.CommandLine.ScopeType;
 /** Holds the global options (servers, credentials, tenant, timeout) and opens sessions with them. Not thread-safe. */
 public final class Connection {
     private static final String TIMEOUT_DEFAULT = "15s";
+    private static final String OPTIONAL_TIMEOUT = "3s";
 
     private final CliContext context;
     private final UserFiles files;
@@ -130,7 +131,7 @@ public final class Connection {
         return openWith(options());
     }
 
-    /** Opens a session for a question that the command can do without. It waits silently, and for no default server. */
+    /** Opens a session for a question that the command can do without. It waits briefly and silently, and for no default server. */
     public Session openIfConfigured() {
         waitSilently();
         optional = true;
@@ -302,7 +303,7 @@ public final class Connection {
     }
 
     private Duration timeout() {
-        return Durations.of("--timeout", timeout.orElse(TIMEOUT_DEFAULT));
+        return Durations.of("--timeout", timeout.orElse(optional ? OPTIONAL_TIMEOUT : TIMEOUT_DEFAULT));
     }
 
     /** Returns the tenant, or an empty string if none was given. */
