@@ -99,4 +99,9 @@ public final class ErrorCodes {
     public static String shortName(ErrorCode code) {
         return code.name().replace("ERROR_CODE_", "");
     }
+
+    /** Returns the message without its advice on {@code --allow-future}, for callers that have no such option. */
+    public static String withoutAllowFuture(ErrorDetail detail) {
+        return detail.getMessage().replaceFirst("[,;] or --allow-future[^)]*", "");
+    }
 }

@@ -38,8 +38,8 @@ public final class SlurmErrors {
         if (refused.code() != ErrorCode.ERROR_CODE_UNSATISFIABLE) {
             return refused;
         }
-        return CliException.refused(ErrorCodes.shortName(refused.code()) + ": "
-                        + refused.detail().getMessage().replaceFirst("[,;] or --allow-future[^)]*", ""))
+        return CliException.refused(
+                        ErrorCodes.shortName(refused.code()) + ": " + ErrorCodes.withoutAllowFuture(refused.detail()))
                 .inSlurm(failedSubmission(command) + cause(options, group, cluster));
     }
 

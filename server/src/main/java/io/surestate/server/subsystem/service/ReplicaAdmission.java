@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.service;
 
+import io.surestate.api.ErrorCodes;
 import io.surestate.api.Roles;
 import io.surestate.api.Services;
 import io.surestate.api.v1.Job;
@@ -63,7 +64,7 @@ public record ReplicaAdmission(JobSubmissions submissions, StateMemoryLimit memo
 
     /** A service has no such option as {@code --allow-future}. */
     private static String aboutTemplate(Refused refused) {
-        String message = refused.detail().getMessage().replaceFirst("[,;] or --allow-future[^)]*", "");
+        String message = ErrorCodes.withoutAllowFuture(refused.detail());
         return message.startsWith("job: ") ? "template" + message.substring("job".length()) : "template." + message;
     }
 }
