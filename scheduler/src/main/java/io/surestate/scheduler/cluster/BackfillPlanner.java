@@ -39,12 +39,12 @@ final class BackfillPlanner {
     private static final int WINDOWS_MAX = 8;
 
     private final UsageTracker tracker;
-    private final DefaultScheduler byLimits = DefaultScheduler.probing();
+    private final Future byLimits = new Future(false);
+    private final Future byPredictions = new Future(true);
     private final DefaultScheduler openEnded = DefaultScheduler.probing();
     private final EmptyCluster empty;
     private final DefaultScheduler usable = DefaultScheduler.probing();
     private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
-    private Optional<FutureViews> lastViews = Optional.empty();
     private long usableShownAtInventory = -1;
     private long stayingAtRelease = -1;
     private TenantUsage ofServices = new TenantUsage(new TenantTree(List.of()));
@@ -71,6 +71,23 @@ final class BackfillPlanner {
                 allocations = lookup.get();
             }
             return allocations;
+        }
+    }
+
+    /** Keeps the views and rows of one kind of reservation. The two kinds rank nodes differently, and would evict each other's rows. */
+    private static final class Future {
+        final DefaultScheduler scheduler = DefaultScheduler.probing();
+        private final boolean tentative;
+        private Optional<FutureViews> last = Optional.empty();
+
+        Future(boolean tentative) {
+            this.tentative = tentative;
+        }
+
+        FutureViews views(ClusterState state, List<Allocation> planned) {
+            // Without the nodes that pools can start, small jobs would keep a large one from ever fitting.
+            last = Optional.of(new FutureViews(state, planned, tentative, PoolMembers.dormant(state), last));
+            return last.get();
         }
     }
 
@@ -136,10 +153,7 @@ final class BackfillPlanner {
      */
     Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
-        // Without the nodes that pools can start, small jobs would keep a large one from ever fitting.
-        FutureViews views =
-                new FutureViews(tracker.state(), planned, tentative, PoolMembers.dormant(tracker.state()), lastViews);
-        lastViews = Optional.of(views);
+        FutureViews views = future(tentative).views(tracker.state(), planned);
         long from = now;
         for (int round = 0; round < WINDOWS_MAX; round++) {
             List<Window> closed = closedTo(job, from);
@@ -159,6 +173,10 @@ final class BackfillPlanner {
         return Optional.empty();
     }
 
+    private Future future(boolean tentative) {
+        return tentative ? byPredictions : byLimits;
+    }
+
     private List<Window> closedTo(PendingJobs.Entry job, long start) {
         return tracker.calendar(start)
                 .closedTo(
@@ -175,10 +193,11 @@ final class BackfillPlanner {
     private Optional<BackfillReservation> earliest(
             PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
         PendingGang gang = job.gang(tracker).smallest();
+        DefaultScheduler scheduler = future(tentative).scheduler;
         IntFunction<PlacementView> viewAfter = count -> views.after(ends.subList(0, count).stream()
                 .flatMap(end -> end.get().stream())
                 .toList());
-        IntFunction<Set<String>> nodesAfter = count -> nodes(byLimits, viewAfter.apply(count), gang, scope);
+        IntFunction<Set<String>> nodesAfter = count -> nodes(scheduler, viewAfter.apply(count), gang, scope);
         int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
         IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
@@ -192,7 +211,7 @@ final class BackfillPlanner {
         int count = needed.getAsInt();
         long start = count == over ? from : ends.get(count - 1).time();
         Set<String> names = clusterWide(job);
-        names.addAll(scarce(byLimits, () -> viewAfter.apply(count), gang, scope));
+        names.addAll(scarce(scheduler, () -> viewAfter.apply(count), gang, scope));
         Reserved reserved = new Reserved(probes.getOrDefault(count, Set.of()), names);
         return Optional.of(new BackfillReservation(job.job(), reserved, OptionalLong.of(start), tentative));
     }

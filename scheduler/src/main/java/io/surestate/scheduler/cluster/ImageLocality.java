@@ -4,12 +4,10 @@ import io.surestate.api.ImageReference;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Node;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,14 +35,11 @@ final class ImageLocality {
 
     /** Returns the parts of the scope that have the images, best first. */
     List<NodeScope> preferred(JobSpec spec, NodeScope scope) {
-        List<String> images = new ArrayList<>();
-        for (TaskGroup group : spec.getGroupsList()) {
-            for (ImageReference image : ImageReference.of(group)) {
-                if (!images.contains(image.toString())) {
-                    images.add(image.toString());
-                }
-            }
-        }
+        List<String> images = spec.getGroupsList().stream()
+                .flatMap(group -> ImageReference.of(group).stream())
+                .map(ImageReference::toString)
+                .distinct()
+                .toList();
         boolean single = spec.getGroupsCount() == 1 && spec.getGroups(0).getCount() == 1;
         return images.isEmpty() ? List.of() : scopes.computeIfAbsent(new Request(scope, images, single), this::find);
     }

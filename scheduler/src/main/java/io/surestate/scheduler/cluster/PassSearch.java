@@ -94,7 +94,7 @@ final class PassSearch {
         List<NodeScope> first = new ArrayList<>();
         if (requests.rigid && gang.avoided().disfavored().isEmpty()) {
             preferred(requests, key, scope).ifPresent(first::add);
-            first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));
+            first.addAll(entry.hasImages() ? imageLocality.preferred(entry.job().getSpec(), scope) : List.of());
         }
         for (NodeScope nodes : first) {
             QuotaPlacer.Result tried = placer.place(gang, entry.accounts(), quota, nodes);

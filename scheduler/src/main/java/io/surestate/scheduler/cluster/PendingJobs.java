@@ -26,7 +26,8 @@ final class PendingJobs {
      *
      * @param alternative says that the job is given as it would be in a further partition
      */
-    record Entry(long id, Job job, RequestClass requests, LimitedRequest limited, boolean alternative) {
+    record Entry(
+            long id, Job job, RequestClass requests, LimitedRequest limited, boolean alternative, boolean hasImages) {
         QuotaAccounts accounts() {
             return limited.key.accounts();
         }
@@ -124,7 +125,14 @@ final class PendingJobs {
         LimitedRequest limited =
                 byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
         limited.jobs++;
-        return new Entry(id, job, requests, limited, alternative);
+        return new Entry(
+                id,
+                job,
+                requests,
+                limited,
+                alternative,
+                job.getSpec().getGroupsList().stream()
+                        .anyMatch(group -> !group.getImage().isEmpty()));
     }
 
     /** Returns one instance for equal needs, since caches compare them in each search, and messages are slow to compare. */

@@ -93,6 +93,7 @@ final class RequestClass {
     private Quantities request = Quantities.ZERO;
     private @Nullable JobGrant grant;
     private int alternatives;
+    private long shortestLimit;
 
     RequestClass(Key key, long serial) {
         this.key = key;
@@ -121,11 +122,13 @@ final class RequestClass {
     void add(long limit, boolean alternative) {
         alternatives += alternative ? 1 : 0;
         jobsByLimit.merge(limit, 1, Integer::sum);
+        shortestLimit = jobsByLimit.firstKey();
     }
 
     void remove(long limit, boolean alternative) {
         alternatives -= alternative ? 1 : 0;
         jobsByLimit.computeIfPresent(limit, (same, count) -> count == 1 ? null : count - 1);
+        shortestLimit = isEmpty() ? 0 : jobsByLimit.firstKey();
     }
 
     boolean isEmpty() {
@@ -137,7 +140,7 @@ final class RequestClass {
     }
 
     long shortestLimit() {
-        return jobsByLimit.firstKey();
+        return shortestLimit;
     }
 
     /** Returns the alternatives of the request. There are none if no model of the accelerator table qualifies. */

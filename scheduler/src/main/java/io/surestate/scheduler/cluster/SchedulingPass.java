@@ -144,7 +144,11 @@ final class SchedulingPass implements Capacity {
         if (!full && !withinBudget) {
             parts.budget().skipped();
         }
-        found = !full && withinBudget && isCurrent(entry.job()) ? search.search(entry, job, now) : Optional.empty();
+        found = !full && withinBudget ? search.search(entry, job, now) : Optional.empty();
+        if (found.isPresent() && !isCurrent(entry.job())) {
+            parts.scheduler().undo();
+            found = Optional.empty();
+        }
         if (found.isEmpty() && restrictions.isBlocked(requests)) {
             open.remove(requests);
         }

@@ -91,7 +91,8 @@ public final class JobQueue {
     public void add(QueuedJob job, Object group) {
         SortedJob entry = new SortedJob(job, group);
         byId.put(job.id(), entry);
-        insert(entry, prediction == Prediction.NONE ? job.predicted() : history.predict(prediction, job));
+        predict(entry, prediction == Prediction.NONE ? job.predicted() : history.predict(prediction, job));
+        queueOf(job).add(entry);
         if (prediction == Prediction.MEDIAN_RATIO && job.hasUser() && job.hasLimit()) {
             byUser.computeIfAbsent(job.user(), absent -> new LinkedHashSet<>()).add(entry);
         }
@@ -278,19 +279,18 @@ public final class JobQueue {
             long predicted = predictions.computeIfAbsent(
                     List.of((long) job.kind(), job.requested()), same -> history.predict(prediction, job));
             if (predicted != job.predicted()) {
-                extract(entry);
-                insert(entry, predicted);
+                sizes.remove(job.processors(), job.predicted());
+                queueOf(job).resort(entry, () -> predict(entry, predicted));
             }
             ofUser.remove(entry);
             ofUser.add(entry);
         }
     }
 
-    private void insert(SortedJob entry, long predicted) {
+    private void predict(SortedJob entry, long predicted) {
         entry.job = entry.job.withPredicted(predicted);
         entry.orderKey = order.key(entry.job);
         entry.backfillKey = backfill.key(order, entry.job);
-        queueOf(entry.job).add(entry);
         sizes.add(entry.job.processors(), entry.job.predicted());
     }
 

@@ -53,6 +53,18 @@ final class TenantQueue {
         }
     }
 
+    /**
+     * Moves a job whose prediction and keys this action changes. The order of arrival stays, with outdated ranges of predictions. Only
+     * backfill looks at those, and it does not use that order.
+     */
+    void resort(SortedJob entry, Runnable change) {
+        List<JobTree> trees = Objects.requireNonNull(groups.get(entry.group)).trees;
+        List<JobTree> byKeys = trees.subList(1, trees.size());
+        byKeys.forEach(tree -> tree.remove(entry));
+        change.run();
+        byKeys.forEach(tree -> tree.add(entry));
+    }
+
     boolean isEmpty() {
         return groups.isEmpty();
     }

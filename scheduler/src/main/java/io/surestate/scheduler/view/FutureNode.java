@@ -79,7 +79,7 @@ final class FutureNode {
                 () -> {
                     List<Allocation> staying = staying(ended);
                     boolean freeAlready = staying.size() == entry.allocations().size() + planned.size();
-                    return PlacementViews.row(entry, entry.usableBeside(staying))
+                    return PlacementViews.row(entry, ended.isEmpty() ? freeAmounts() : entry.usableBeside(staying))
                             .penalty(freeAlready == freeFirst ? 0 : 1)
                             .build();
                 });
