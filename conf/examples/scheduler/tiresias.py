@@ -3,23 +3,22 @@
 It needs no estimate of run times. The arguments are the GPU hours after which a job drops to the next queue.
 """
 
+from __future__ import annotations
+
 import sys
-from typing import Union
 
 from surestate.scheduler import PendingJob, Round, RunningJob, run
-
-Job = Union[PendingJob, RunningJob]
 
 HOUR_MILLIS = 3_600_000
 LIMITS = sorted(float(hours) for hours in sys.argv[1:]) or [1, 10, 100]
 
 
-def service(job: Job) -> float:
+def service(job: PendingJob | RunningJob) -> float:
     """The GPU hours that the job has had."""
     return job.device_milli / 1000 * job.run_millis / HOUR_MILLIS
 
 
-def queue(job: Job) -> int:
+def queue(job: PendingJob | RunningJob) -> int:
     return sum(service(job) >= limit for limit in LIMITS)
 
 
@@ -54,7 +53,7 @@ def schedule(round: Round) -> None:
                 running.remove(victim)
         free = sum(node.device_milli for node in round.nodes)
     # The next decision is due when a job that runs, or has just been placed, drops to the next queue.
-    candidates: list[Job] = [*running, *round.jobs] if round.jobs else []
+    candidates: list[PendingJob | RunningJob] = [*running, *round.jobs] if round.jobs else []
     for other in candidates:
         if other.device_milli and queue(other) < len(LIMITS):
             hours = (LIMITS[queue(other)] - service(other)) / (other.device_milli / 1000)
