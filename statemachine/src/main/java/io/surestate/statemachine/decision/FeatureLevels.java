@@ -218,6 +218,9 @@ public final class FeatureLevels {
     /** A job records for how long its earlier attempts had resources. */
     public static final int EARLIER_ATTEMPTS = 11;
 
+    /** A gang has started even if the first report of its last program says that it has failed. */
+    public static final int START_BEFORE_FAILURE = 11;
+
     /** A class can give whole nodes, and a plan can start a job in another of the partitions that it names. */
     public static final int CLASS_CHOICES = 11;
 

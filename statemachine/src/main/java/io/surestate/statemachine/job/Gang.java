@@ -32,7 +32,7 @@ public final class Gang {
         JobEntry entry = entry(txn, task.getJobUid());
         boolean lost = task.getState() == TaskState.TASK_STATE_LOST;
         if (entry.state() == JobState.RUNNING) {
-            endedWhileRunning(txn, entry, task, denied);
+            endedWhileRunning(txn, withStart(txn, entry, task), task, denied);
             if (lost && entry(txn, task.getJobUid()).state() == JobState.RUNNING) {
                 // An elastic gang goes on without the node.
                 NodeWaits.end(txn, entry(txn, task.getJobUid()).job(), task.getNode());
@@ -42,6 +42,17 @@ public final class Gang {
         } else if (lost && entry.state() == JobState.RESTARTING) {
             SpareFailover.alsoLost(txn, task);
         }
+    }
+
+    /** Records a start that came in the same command as a failure, after which the job no longer runs. */
+    private static JobEntry withStart(StateTransaction txn, JobEntry entry, Task ended) {
+        if (txn.hasLevel(FeatureLevels.START_BEFORE_FAILURE)
+                && ended.getState() == TaskState.TASK_STATE_FAILED
+                && entry.job().getStatus().getRunStartedMillis() == 0
+                && entry.allStarted()) {
+            started(txn, entry);
+        }
+        return entry(txn, ended.getJobUid());
     }
 
     private static void endedWhileRunning(StateTransaction txn, JobEntry entry, Task task, boolean denied) {

@@ -162,13 +162,21 @@ public final class TaskReports {
         if (report.getPid() > 0) {
             task.setPid(report.getPid());
         }
-        boolean ran = to == TaskState.TASK_STATE_RUNNING || to == TaskState.TASK_STATE_SUCCEEDED;
+        boolean ran =
+                to == TaskState.TASK_STATE_RUNNING || to == TaskState.TASK_STATE_SUCCEEDED || ranAndFailed(txn, report);
         if (ran && task.getStartedMillis() == 0) {
             task.setStartedMillis(Math.max(1, txn.timestampMillis()));
         }
         if (TaskTransitions.isFinal(to)) {
             task.setExitCode(report.getExitCode()).setSignal(report.getSignal());
         }
+    }
+
+    private static boolean ranAndFailed(StateTransaction txn, TaskReport report) {
+        return txn.hasLevel(FeatureLevels.START_BEFORE_FAILURE)
+                && report.getState() == TaskState.TASK_STATE_FAILED
+                && report.getPid() > 0
+                && !Terminations.isStartFailure(Terminations.of(report));
     }
 
     /** The live job whose current attempt owns this allocation; none after a forced cancel. */

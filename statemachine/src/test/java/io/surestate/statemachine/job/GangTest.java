@@ -11,9 +11,11 @@ import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Placer;
 import io.surestate.statemachine.fixture.TestCluster;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GangTest {
@@ -38,6 +40,30 @@ class GangTest {
                             JobEventKind.JOB_EVENT_KIND_ALLOCATED,
                             JobEventKind.JOB_EVENT_KIND_STARTED,
                             JobEventKind.JOB_EVENT_KIND_SUCCEEDED);
+        }
+    }
+
+    @Test
+    void aProgramThatFailsBeforeItsStartIsReportedHasStarted() {
+        try (TestCluster cluster = TestCluster.with("n1")) {
+            cluster.run(Commands.raiseLevel(FeatureLevels.START_BEFORE_FAILURE));
+            String ended = cluster.start("ended", Commands.gang(1)).getUid();
+            String exited = cluster.start("exited", Commands.gang(1)).getUid();
+            String unlaunched = cluster.start("unlaunched", Commands.gang(1)).getUid();
+
+            cluster.reportAll(
+                    ended, TaskState.TASK_STATE_FAILED, r -> r.setPid(11).setExitCode(1));
+            cluster.reportAll(
+                    exited,
+                    TaskState.TASK_STATE_RUNNING,
+                    r -> r.setExitState(TaskState.TASK_STATE_FAILED).setExitCode(1));
+            cluster.reportAll(unlaunched, TaskState.TASK_STATE_FAILED, r -> r.setExitCode(127));
+
+            assertThat(Stream.of(ended, exited, unlaunched)
+                            .map(uid -> cluster.events(uid).stream()
+                                    .filter(event -> event.getKind() == JobEventKind.JOB_EVENT_KIND_STARTED)
+                                    .count()))
+                    .containsExactly(1L, 1L, 0L);
         }
     }
 
