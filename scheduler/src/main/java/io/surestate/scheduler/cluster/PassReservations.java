@@ -95,7 +95,8 @@ final class PassReservations {
 
     /** Returns whether a part of each of these class limits is reserved. */
     boolean hasAllLimits(QuotaAccounts accounts) {
-        return accounts.limits().stream().allMatch(limit -> reservedLimits.containsKey(limit.holder()));
+        return accounts.limits().isEmpty()
+                || accounts.limits().stream().allMatch(limit -> reservedLimits.containsKey(limit.holder()));
     }
 
     /** Returns whether quota of this tenant is reserved for a job that exceeds it. */

@@ -106,7 +106,7 @@ final class QuotaPlacer {
                 .isPresent();
     }
 
-    private static boolean isDeviceClass(String resource) {
+    static boolean isDeviceClass(String resource) {
         return Quotas.isDevice(resource) && !ClassLimit.isCount(resource) && !Quotas.DEVICE_KINDS.contains(resource);
     }
 

@@ -39,7 +39,15 @@ final class SkippedJobs {
         if (!limited.hasPassedIn(quota)) {
             return JobRange.NONE;
         }
+        if (!backfills && !reservations.hasAllLimits(limited.key.accounts())) {
+            // One of these jobs may yet exceed a class limit, and reserve its part.
+            return JobRange.NONE;
+        }
         RequestClass requests = limited.key.requests();
+        if (!limited.key.accounts().limits().isEmpty() && mayPreempt(requests.tenant())) {
+            // A later start may fill their class limit, and preemption depends on whether an offer has noticed that.
+            return JobRange.NONE;
+        }
         if (requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
             return JobRange.ALL;
         }
@@ -66,12 +74,27 @@ final class SkippedJobs {
                 : JobRange.ALL;
     }
 
+    private boolean mayPreempt(String tenant) {
+        return tracker.rules().hasPreemption()
+                || tracker.tree().ancestry(tenant).stream()
+                        .anyMatch(member -> !member.guaranteed().isEmpty()
+                                || member.tenant().getPreemptLowerPriority());
+    }
+
+    /** Further reservations may make a job exceed another of the maxima above it. */
+    private boolean hasAllQuotas(String tenant) {
+        return tracker.tree().ancestry(tenant).stream()
+                .allMatch(member -> member.max().isEmpty() || reservations.hasQuota(member.name()));
+    }
+
     /** Returns whether the jobs exceed their tenant's maximum, and none of them would reserve quota. */
     private boolean isOverQuota(RequestClass requests, JobRange range) {
         return restrictions
                 .failure(requests, range)
                 .flatMap(RequestClass.Failure::violation)
-                .filter(violation -> reservations.hasQuota(violation.tenant())
+                // A violation that shows only in a placement may give way to a lack of nodes.
+                .filter(violation -> !requests.exclusive && !QuotaPlacer.isDeviceClass(violation.resource()))
+                .filter(violation -> hasAllQuotas(requests.tenant())
                         || parts.heads().isTooEarlyForQuota(requests, range.submittedMin(), now))
                 .isPresent();
     }

@@ -22,13 +22,13 @@ public record JobRange(
                 job.requested(), job.requested(), job.predicted(), job.predicted(), job.submitted(), job.submitted());
     }
 
-    JobRange union(JobRange other) {
+    JobRange union(JobRange one, JobRange other) {
         return new JobRange(
-                Math.min(requestedMin, other.requestedMin),
-                Math.max(requestedMax, other.requestedMax),
-                Math.min(predictedMin, other.predictedMin),
-                Math.max(predictedMax, other.predictedMax),
-                Math.min(submittedMin, other.submittedMin),
-                Math.max(submittedMax, other.submittedMax));
+                Math.min(requestedMin, Math.min(one.requestedMin, other.requestedMin)),
+                Math.max(requestedMax, Math.max(one.requestedMax, other.requestedMax)),
+                Math.min(predictedMin, Math.min(one.predictedMin, other.predictedMin)),
+                Math.max(predictedMax, Math.max(one.predictedMax, other.predictedMax)),
+                Math.min(submittedMin, Math.min(one.submittedMin, other.submittedMin)),
+                Math.max(submittedMax, Math.max(one.submittedMax, other.submittedMax)));
     }
 }

@@ -22,12 +22,14 @@ final class JobTree {
         private @Nullable Node left;
         private @Nullable Node right;
         private @Nullable Node next;
+        private final JobRange own;
         private JobRange range;
 
         private Node(SortedJob entry) {
             this.entry = entry;
             this.weight = new SplittableRandom(entry.job.id()).nextLong();
-            this.range = JobRange.of(entry.job);
+            this.own = JobRange.of(entry.job);
+            this.range = own;
         }
 
         @Nullable
@@ -38,9 +40,7 @@ final class JobTree {
         private Node with(@Nullable Node newLeft, @Nullable Node newRight) {
             left = newLeft;
             right = newRight;
-            JobRange own = JobRange.of(entry.job);
-            JobRange withLeft = left == null ? own : own.union(left.range);
-            range = right == null ? withLeft : withLeft.union(right.range);
+            range = own.union(left == null ? own : left.range, right == null ? own : right.range);
             return this;
         }
     }
@@ -73,7 +73,7 @@ final class JobTree {
     /** Returns the first job from this one on that is not skipped, or null if there is none. */
     @Nullable
     Node seek(Node from, Predicate<JobRange> skipped) {
-        return skipped.test(JobRange.of(from.entry.job)) ? after(root, from.entry, skipped) : from;
+        return skipped.test(from.own) ? after(root, from.entry, skipped) : from;
     }
 
     private @Nullable Node after(@Nullable Node top, SortedJob entry, Predicate<JobRange> skipped) {
@@ -85,7 +85,7 @@ final class JobTree {
             if (earlier != null) {
                 return earlier;
             }
-            if (!skipped.test(JobRange.of(top.entry.job))) {
+            if (!skipped.test(top.own)) {
                 return top;
             }
         }

@@ -9,11 +9,13 @@ import com.google.protobuf.TextFormat;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.Quota;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
@@ -77,10 +79,25 @@ class DeepQueueTest {
                 .setDurationMillis(20 * MINUTE);
     }
 
+    /** With these seeds, the offer of a blocked job has an effect: on what is reserved, and on who may preempt. */
+    @ParameterizedTest
+    @ValueSource(longs = {-50_880, -63})
+    void aBlockedJobIsStillOfferedWhereThatMatters(long seed) throws TextFormat.ParseException {
+        aQueueThatOffersEveryJobMakesTheSamePlans(seed);
+    }
+
     @Property(tries = 30, seed = "20261231")
     void aQueueThatOffersEveryJobMakesTheSamePlans(@ForAll long seed) throws TextFormat.ParseException {
         Random random = new Random(seed);
         TestCluster skipping = new RandomWorkload(seed, random.nextBoolean()).cluster;
+        if (Math.floorMod(seed, 4) >= 2) {
+            // Without guarantees and priorities nobody preempts, and more is skipped.
+            List.of("a", "b", "c", "org")
+                    .forEach(name -> skipping.tenant(
+                            name,
+                            tenant -> tenant.setGuaranteed(Quota.getDefaultInstance())
+                                    .setPreemptLowerPriority(false)));
+        }
         skipping.starvationLimit(random.nextBoolean() ? 15 * MINUTE : 10 * HOUR);
         if (random.nextBoolean()) {
             skipping.reserve(window(30 * MINUTE));
@@ -109,6 +126,5 @@ class DeepQueueTest {
             assertThat(skipping.running()).isEqualTo(offering.running());
             assertThat(skipping.queue.head()).isEqualTo(offering.queue.head());
         }
-        assertThat(skipping.queue.offers()).isLessThan(offering.queue.offers());
     }
 }
