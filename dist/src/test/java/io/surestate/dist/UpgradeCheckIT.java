@@ -43,9 +43,10 @@ class UpgradeCheckIT {
         Shell.Running server = shell.start("surestated --config s.yaml --bootstrap");
         try {
             await().atMost(Duration.ofSeconds(SECONDS_MAX))
-                    .until(() -> shell.run("ssctl job run --allow-future -- true", SECONDS_MAX)
-                                    .exit()
-                            == 0);
+                    .until(() ->
+                            shell.run("ssctl job run --request-id only --name only --allow-future -- true", SECONDS_MAX)
+                                            .exit()
+                                    == 0);
 
             Shell.Result live = shell.run("ssctl upgrade check --work-dir work --server-config s.yaml", SECONDS_MAX);
             assertThat(shell.run("ssctl backup b", SECONDS_MAX).exit()).isZero();
