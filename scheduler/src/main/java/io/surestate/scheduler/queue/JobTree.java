@@ -2,7 +2,6 @@ package io.surestate.scheduler.queue;
 
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +26,15 @@ final class JobTree {
 
         private Node(SortedJob entry) {
             this.entry = entry;
-            this.weight = new SplittableRandom(entry.job.id()).nextLong();
+            this.weight = mixed(entry.job.id());
             this.own = JobRange.of(entry.job);
             this.range = own;
+        }
+
+        /** Spreads consecutive ids, which balances the tree without randomness. */
+        private static long mixed(long id) {
+            long hash = id * 0x9E3779B97F4A7C15L;
+            return (hash ^ (hash >>> 32)) * 0x9E3779B97F4A7C15L;
         }
 
         @Nullable
