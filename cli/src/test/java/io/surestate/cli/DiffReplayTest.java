@@ -147,6 +147,19 @@ class DiffReplayTest {
     }
 
     @Test
+    void useCountsFromTheFirstJobAndAnExternalSchedulerIsNoted() throws IOException {
+        serve(leader, 0);
+        ListJobsResponse.Builder jobs = ListJobsResponse.newBuilder().addAllJobs(jobsFrom(0));
+        jobs.getJobsBuilder(0).getSpecBuilder().setScheduler("mine");
+        leader.replies.put(ListJobsRequest.class, jobs.build());
+
+        // The one core was busy for six of the ten periods since the first job.
+        assertThat(CommandRun.of(leader, "diff", "--replay", "30d").out())
+                .containsPattern("(59.9|60.0|60.1)% /")
+                .contains("an external scheduler");
+    }
+
+    @Test
     void aPurgedHistoryIsReplayedFromWhereItIsComplete() throws IOException {
         serve(leader, 2);
 
@@ -169,9 +182,8 @@ class DiffReplayTest {
         JsonNode report = replay("--history", export.toString());
 
         assertFaithful(report, caveats);
-        // The idle time since the export does not count.
-        assertThat(report.at("/effects/0/present/cpuUtilization").asDouble())
-                .isEqualTo(lacking == 0 ? 1.0 * JOBS / 140 : 1, within(0.01));
+        // The idle time before the first job and since the export does not count.
+        assertThat(report.at("/effects/0/present/cpuUtilization").asDouble()).isEqualTo(1, within(0.01));
     }
 
     private static void assertFaithful(JsonNode report, int caveats) {

@@ -139,7 +139,11 @@ final class ClusterPast {
                     + ", so the replay starts there");
         }
         long start = Math.max(fromMillis, completeFromMillis);
-        return trace.recording(start, endMillis)
+        if (trace.hasExternalJobs()) {
+            caveats.add("some jobs were placed by an external scheduler; here the built-in one places them");
+        }
+        // The time before the first job, as that before the cluster was founded, would dilute the shares in use.
+        return trace.recording(Math.max(start, Math.min(trace.firstMillis(), nowMillis)), endMillis)
                 .orElseThrow(
                         () -> CliException.refused("NOT_FOUND: no job has started since " + Instant.ofEpochMilli(start)
                                 + " (expected: a longer --replay, or a --history with such jobs)"));

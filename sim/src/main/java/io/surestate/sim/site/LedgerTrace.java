@@ -4,6 +4,7 @@ import io.surestate.api.Dependency;
 import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
 import io.surestate.api.JobClasses;
+import io.surestate.api.Names;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.DeviceRequest;
@@ -44,6 +45,8 @@ public final class LedgerTrace {
     private final long earliestMillis;
     private long firstEndMillis = Long.MAX_VALUE;
     private long lastMillis;
+    private long firstMillis = Long.MAX_VALUE;
+    private boolean external;
 
     /** Creates a trace for a window that starts at this time or later. */
     public LedgerTrace(long fromMillis) {
@@ -65,6 +68,7 @@ public final class LedgerTrace {
                             .toString(),
                     new Times(start, end));
         }
+        firstMillis = Math.min(firstMillis, job.getCreatedMillis());
         firstEndMillis = end == 0 ? firstEndMillis : Math.min(firstEndMillis, end);
         lastMillis = Math.max(
                 lastMillis,
@@ -77,6 +81,8 @@ public final class LedgerTrace {
                 || (start == 0 && gated)) {
             return;
         }
+        String scheduler = job.getSpec().getScheduler();
+        external |= !scheduler.isEmpty() && !scheduler.equals(Names.SCHEDULER_DEFAULT);
         long eligible = Math.max(job.getCreatedMillis(), job.getSpec().getNotBeforeMillis());
         // The replay repeats a preemption by itself, but not a failure. A service runs until it is stopped.
         long lastStart =
@@ -100,6 +106,16 @@ public final class LedgerTrace {
         if (job.getSpec().hasDependencies()) {
             dependencies.put(job.getUid(), job.getSpec().getDependencies());
         }
+    }
+
+    /** Returns when the first of the jobs was submitted, or {@link Long#MAX_VALUE} if there is none. */
+    public long firstMillis() {
+        return firstMillis;
+    }
+
+    /** Returns whether some of the jobs were those of an external scheduler. */
+    public boolean hasExternalJobs() {
+        return external;
     }
 
     /** Returns when the first of the jobs ended, or {@link Long#MAX_VALUE} if none has. */
