@@ -169,6 +169,16 @@ class Rounds(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "one of round.preemptible"):
             self.decide(schedule)
 
+    def test_a_past_round_and_other_objects_are_refused(self):
+        self.running("a", 0)
+        past = []
+        self.decide(past.append)
+        with self.assertRaisesRegex(ValueError, "round: over"):
+            past[0].preempt(past[0].preemptible[0])
+        for call in "round.reprieve('a')", "round.preempt(round.running[0])":
+            with self.assertRaisesRegex(ValueError, "one of round.preemptible"):
+                self.decide(lambda round: eval(call))
+
     def test_times_span_attempts_and_both_clocks(self):
         self.running("a", 0, earlier_attempts_millis=300, allocated_cluster_millis=900)
         self.cache.jobs["a"].created_millis = 72_100
@@ -181,7 +191,7 @@ class Rounds(unittest.TestCase):
         self.assertEqual(self.cache.clock.wake_millis, 11)
         self.decide(lambda round: None)
         self.assertEqual(self.cache.clock.wake_millis, 0)
-        for millis in -1, float("nan"), float("inf"):
+        for millis in -1, float("nan"), float("inf"), None, "5":
             with self.assertRaisesRegex(ValueError, "0 to a year"):
                 self.decide(lambda round: round.wake_after(millis))
 

@@ -20,6 +20,7 @@ _RENEW_SECONDS = 0.5
 _CALL_SECONDS = 2.0
 _CLOCK_SECONDS = 5.0
 _UNELECTED_SECONDS = 5.0
+_CONFIRM_SECONDS = 3.0
 
 
 class Lease:
@@ -32,12 +33,18 @@ class Lease:
         self._name = name
         self._connection = connection
         self._holder = f"{socket.gethostname()[:200]}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
+        self._renewed = threading.Condition()
         self._granted = False
         self._active_until = 0.0
         self._clock_at = 0.0
 
     def is_active(self) -> bool:
         return time.monotonic() < self._active_until
+
+    def confirm(self) -> bool:
+        """Whether it is active, or becomes so again shortly, as after a slow round during which nobody took over."""
+        with self._renewed:
+            return self._renewed.wait_for(self.is_active, _CONFIRM_SECONDS)
 
     def keep(self, stopped: threading.Event, activated: Callable[[], None], healthy: Callable[[], bool]) -> None:
         told = ""
@@ -53,6 +60,8 @@ class Lease:
                 _log.info("scheduler %s %s", self._name, state)
                 told = state
             if self.is_active() and not was_active:
+                with self._renewed:
+                    self._renewed.notify_all()
                 activated()
             stopped.wait(_RENEW_SECONDS)
 

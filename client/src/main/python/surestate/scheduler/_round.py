@@ -48,6 +48,7 @@ class Round:
         # The placer's reasons by request, until resources are given back; and its failure.
         self._misfits: dict[object, str] = {}
         self._failure = ""
+        self._over = False
 
     @property
     def running(self) -> list[Message]:
@@ -111,9 +112,7 @@ class Round:
     def preempt(self, job: RunningJob, reason: str = "") -> None:
         """Stops the job, which then waits again, and frees its resources for the rest of this round."""
         _require_text(reason)
-        if job not in self._own:
-            name = getattr(job, "name", job)
-            raise ValueError(f"job: {name} (expected: one of round.preemptible)")
+        self._require_preemptible(job)
         if job not in self._victims:
             self._add_allocations(job, 1)
             self._misfits.clear()
@@ -121,6 +120,7 @@ class Round:
 
     def reprieve(self, job: RunningJob) -> bool:
         """Takes back preempt, unless this round has placed tasks on the job's resources. Returns whether it runs on."""
+        self._require_preemptible(job)
         if job not in self._victims:
             return True
         self._add_allocations(job, -1)
@@ -132,8 +132,9 @@ class Round:
 
     def wake_after(self, millis: float) -> None:
         """Asks for a round in so many milliseconds. The earliest request counts, and the next round cancels it."""
-        if not 0 <= millis <= _TIMER_MILLIS_MAX:
-            raise ValueError(f"millis: {millis} (expected: 0 to a year)")
+        self._require_open()
+        if not hasattr(millis, "__float__") or not 0 <= millis <= _TIMER_MILLIS_MAX:
+            raise ValueError(f"millis: {millis!r} (expected: a number, 0 to a year)")
         clock = self._cache.clock
         at = clock.now_millis + max(1, math.ceil(millis))
         clock.wake_millis = min(at, clock.wake_millis or at)
@@ -147,7 +148,18 @@ class Round:
         evictions = [{"allocation": _reference(one), "reason": reason} for one in job.allocations]
         return message("GangPlacement", evictions=evictions)
 
+    def _require_open(self) -> None:
+        if self._over:
+            raise ValueError("round: over (expected: the round with which the function was called)")
+
+    def _require_preemptible(self, job: object) -> None:
+        self._require_open()
+        if not isinstance(job, RunningJob) or job not in self._own:
+            shown = job.name if isinstance(job, RunningJob) else f"a {type(job).__name__}"
+            raise ValueError(f"job: {shown} (expected: one of round.preemptible)")
+
     def _require_offered(self, job: PendingJob) -> None:
+        self._require_open()
         if job not in self._offered:
             raise ValueError(f"job: {job.name} (expected: one of this round)")
 
@@ -230,6 +242,7 @@ def run_round(
     try:
         _check_result(function(current))
     finally:
+        current._over = True
         for name, node in current._nodes.items():
             if node._was_changed():
                 cache.touch(name)

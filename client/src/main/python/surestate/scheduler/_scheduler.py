@@ -206,6 +206,11 @@ class Scheduler:
                 job._reason = f"its scheduler has failed with {type(error).__name__}"
             return
         self._health.end(False, time.monotonic())
+        if gangs and not self._lease.confirm():
+            _log.warning("the lease has expired during a round; its decisions are dropped")
+            for job, _ in gangs:
+                self._cache.unassume(job.uid)
+            return
         revision = self._cache.revision
         evictions = [(job, gang) for job, gang in gangs if not gang.placements]
         if evictions:

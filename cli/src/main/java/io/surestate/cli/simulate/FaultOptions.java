@@ -88,10 +88,12 @@ final class FaultOptions {
 
     /** Empty without {@code --faults}, which the other options need. A user's scheduler takes {@code --restart-time} too. */
     Optional<Path> file(boolean withScheduler) {
+        if (file.isEmpty() && restart.isPresent() && !withScheduler) {
+            throw CliException.usage("--faults: missing (expected: a file, or --scheduler, with --restart-time)");
+        }
         if (file.isEmpty()
                 && (!spares.isEmpty()
                         || !intervals.isEmpty()
-                        || (restart.isPresent() && !withScheduler)
                         || Stream.of(nodes, gang, devices, saving, detection).anyMatch(Optional::isPresent))) {
             throw CliException.usage("--faults: missing (expected: a file, with options such as --spares)");
         }

@@ -26,6 +26,7 @@ final class Lease {
     private static final long RENEW_MILLIS = 500;
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
     private static final long UNELECTED_MILLIS = 5_000;
+    private static final long CONFIRM_MILLIS = 3_000;
     private static final String WAITS = "waits for the cluster: ";
 
     private final String name;
@@ -47,6 +48,19 @@ final class Lease {
 
     boolean isActive() {
         return millis.getAsLong() < activeUntil;
+    }
+
+    /** Returns whether it is active, or becomes so again shortly, as after a slow round during which nobody took over. */
+    synchronized boolean confirm() {
+        long end = millis.getAsLong() + CONFIRM_MILLIS;
+        try {
+            while (!isActive() && millis.getAsLong() < end) {
+                wait(Math.max(1, end - millis.getAsLong()));
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+        return isActive();
     }
 
     /** Waits until it is known to which tenant the credentials are bound; empty = none. */
@@ -73,6 +87,9 @@ final class Lease {
                 told = state;
             }
             if (isActive() && !wasActive) {
+                synchronized (this) {
+                    notifyAll();
+                }
                 activated.run();
             }
             Thread.sleep(RENEW_MILLIS);

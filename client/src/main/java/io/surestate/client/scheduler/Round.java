@@ -55,6 +55,8 @@ public final class Round {
     /** Why the placer is not asked again in this round. */
     private String failure = "";
 
+    private boolean over;
+
     private record Slot(String group, int index) {}
 
     /** A complete gang or the evictions of a victim, with its job. */
@@ -135,20 +137,20 @@ public final class Round {
 
     /** Preempts the job, and tells its owner why. */
     public void preempt(RunningJob job, String reason) {
-        if (!own().contains(job)) {
-            throw new IllegalArgumentException(Names.message("job", job.name(), "one of round.preemptible()"));
-        }
+        requirePreemptible(job);
         victims.add(job, reason);
         misfits.clear();
     }
 
     /** Takes back {@link #preempt}, unless this round has placed tasks on the job's resources. Returns whether it runs on. */
     public boolean reprieve(RunningJob job) {
+        requirePreemptible(job);
         return victims.remove(job);
     }
 
     /** Asks for a round in so many milliseconds. The earliest request counts, and the next round cancels it. */
     public void wakeAfter(long millis) {
+        requireOpen();
         if (millis < 0 || millis > TIMER_MILLIS_MAX) {
             throw new IllegalArgumentException(Names.message("millis", Long.toString(millis), "0 to a year"));
         }
@@ -231,7 +233,21 @@ public final class Round {
         reasons.put(job, reason);
     }
 
+    private void requireOpen() {
+        if (over) {
+            throw new IllegalStateException("round: over (expected: the round with which the function was called)");
+        }
+    }
+
+    private void requirePreemptible(RunningJob job) {
+        requireOpen();
+        if (!own().contains(job)) {
+            throw new IllegalArgumentException(Names.message("job", job.name(), "one of round.preemptible()"));
+        }
+    }
+
     private void requireOffered(PendingJob job) {
+        requireOpen();
         if (!offered.contains(job)) {
             throw new IllegalArgumentException(Names.message("job", job.name(), "one of this round"));
         }
@@ -298,7 +314,11 @@ public final class Round {
         if (leaving.isEmpty()) {
             cache.clock().wakeMillis = 0;
         }
-        function.accept(this);
+        try {
+            function.accept(this);
+        } finally {
+            over = true;
+        }
         List<Decision> decisions = new ArrayList<>(victims.evictions());
         Set<String> freed = victims.nodeNames();
         placed.forEach((job, placements) -> {

@@ -281,6 +281,11 @@ public final class Scheduler {
             return;
         }
         health.end(false, millis());
+        if (!decisions.isEmpty() && !lease.confirm()) {
+            LOG.warn("the lease has expired during a round; its decisions are dropped");
+            decisions.forEach(decision -> cache.unassume(decision.job().uid()));
+            return;
+        }
         long revision = cache.revision();
         for (List<List<Round.Decision>> sequence : Plans.sequences(decisions)) {
             start(() -> {

@@ -253,4 +253,12 @@ class RoundTest {
         health.end(false, 70_000);
         assertThat(health.isHealthy(70_000)).isTrue();
     }
+
+    @Test
+    void aPastRoundIsRefused() {
+        List<Round> past = new ArrayList<>();
+        decide(past::add);
+
+        assertThatThrownBy(() -> past.get(0).wakeAfter(1)).hasMessageContaining("round: over");
+    }
 }

@@ -184,8 +184,15 @@ public final class BatchReplay {
                     .findAny()
                     .orElseThrow();
             running.remove(run);
-            unfinished.put(job.id(), run.left(now));
-            measures.preempted();
+            if (run.end == now) {
+                // Only the order of simultaneous events let the pass come before the job's end.
+                dispatcher.withdraw(job);
+                run.expired = true;
+                end(run, now);
+            } else {
+                unfinished.put(job.id(), run.left(now));
+                measures.preempted();
+            }
         }
         for (QueuedJob job : pass.started()) {
             Long left = unfinished.remove(job.id());

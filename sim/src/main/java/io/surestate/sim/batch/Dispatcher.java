@@ -35,6 +35,9 @@ public interface Dispatcher {
     /** Frees what a job holds. */
     void release(QueuedJob job, long now);
 
+    /** Takes a preempted job out of the queue, since it had no work left. */
+    default void withdraw(QueuedJob job) {}
+
     /** A job has ended after so long, and is released. */
     default void ended(QueuedJob job, long ran) {}
 

@@ -6,6 +6,8 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.SchedulerMessage;
 import io.surestate.api.v1.SimulatorMessage;
 import io.surestate.api.v1.WatchResponse;
+import io.surestate.log.v1.CancelJob;
+import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
@@ -64,6 +66,12 @@ public final class ExternalScheduler implements AutoCloseable {
         Job.Builder own = job.toBuilder();
         own.getSpecBuilder().setScheduler(name);
         return cluster.submit(own.build()).getUid();
+    }
+
+    /** Cancels a job that waits. */
+    public void cancel(String tenant, String uid) {
+        cluster.apply(Envelope.newBuilder()
+                .setCancelJob(CancelJob.newBuilder().setTenant(tenant).setJob(uid)));
     }
 
     /** Has it decide once. Returns its evictions and the gangs that it has placed, which are yet to be committed. */

@@ -222,10 +222,22 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
     }
 
     @Override
+    public void withdraw(QueuedJob job) {
+        Job waiting = byUid.entrySet().stream()
+                .filter(entry -> entry.getValue().id() == job.id())
+                .flatMap(entry -> cluster.state().job(entry.getKey()).stream())
+                .findAny()
+                .orElseThrow()
+                .job();
+        scheduler.cancel(waiting.getTenant(), waiting.getUid());
+        byUid.remove(waiting.getUid());
+    }
+
+    @Override
     public RuntimeException stuck() {
         if (wakeAt < Long.MAX_VALUE) {
             return new SchedulerFailure(
-                    "keeps preempting or setting its timer while no job makes progress (expected: it lets jobs run, for longer than --restart-time)");
+                    "causes round after round in which no job makes progress (expected: it places jobs, and preempts none before --restart-time is over)");
         }
         return new SchedulerFailure("left " + Words.counted(pending(), "job")
                 + " pending on the idle cluster at the end of the trace (expected: it places every job)");

@@ -4,8 +4,6 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Resources;
-import io.surestate.log.v1.CancelJob;
-import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.external.ExternalScheduler;
 import io.surestate.sim.external.PlainNodes;
@@ -59,9 +57,7 @@ final class ExternalPlacer implements PodPlacer {
         }
         gangs.forEach(scheduler::commit);
         if (gangs.isEmpty()) {
-            cluster.apply(Envelope.newBuilder()
-                    .setCancelJob(
-                            CancelJob.newBuilder().setTenant(job.getTenant()).setJob(uid)));
+            scheduler.cancel(job.getTenant(), uid);
         }
         return !gangs.isEmpty();
     }

@@ -319,6 +319,31 @@ class SchedulerLibraryTest {
         awaitSuccess(submit("poison", "", BRIEFLY));
     }
 
+    @Test
+    void aRoundThatOutlastsTheLeaseDecidesNothing() throws Exception {
+        Path program = Files.writeString(directory.resolve("stops.py"), """
+                import os, signal
+                from surestate.scheduler import run
+                def schedule(round):
+                    round.place(round.jobs[0].tasks[0], round.nodes[0])
+                    print("stopping", flush=True)
+                    os.kill(os.getpid(), signal.SIGSTOP)
+                run("best-fit", schedule)
+                """);
+        List<String> command = Library.DEBIAN_PYTHON.python(program.toString());
+        startServers(1);
+        startNodes(1);
+        String uid = submit("one", "", BRIEFLY);
+        SchedulerCopy stopped = start(command, Map.of());
+        stopped.awaitLog("stopping");
+        start(Library.DEBIAN_PYTHON.bestFit(), Map.of());
+        awaitSuccess(uid);
+
+        stopped.signal("CONT");
+
+        stopped.awaitLog("its decisions are dropped");
+    }
+
     private void awaitTakeover(String label, String name) {
         long begun = System.nanoTime();
         String uid = submit(name, "", FOREVER);

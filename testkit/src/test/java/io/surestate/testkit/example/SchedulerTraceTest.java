@@ -107,6 +107,22 @@ class SchedulerTraceTest {
 
     @Test
     @Tag("scheduling")
+    void aJobThatEndsAsItIsPreemptedHasFinished() throws Exception {
+        Path jobs = Files.writeString(
+                directory.resolve("two.csv"), "num_gpu,submit_time,duration\n8,0,900000\n8,900000,100000\n");
+
+        JsonNode row = rows(
+                        "--procs 8 --events each --restart-time 30s --workload philly:" + jobs,
+                        Library.DEBIAN_PYTHON.tiresias("1"),
+                        "tiresias")
+                .get(1);
+
+        assertThat(row.get("preemptions").asInt()).isZero();
+        assertThat(row.get("waitSeconds").asDouble()).isZero();
+    }
+
+    @Test
+    @Tag("scheduling")
     void aSchedulerThatOnlyPreemptsOrWaitsEndsTheRun() throws Exception {
         Path jobs =
                 Files.writeString(directory.resolve("two.csv"), "num_gpu,submit_time,duration\n1,0,9000\n1,0,9000\n");
