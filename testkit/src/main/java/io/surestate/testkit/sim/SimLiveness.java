@@ -106,15 +106,16 @@ final class SimLiveness {
                 && job.getStatus().getNotBeforeMillis() <= state.meta().getTimeMillis();
     }
 
-    /** Errs towards no: it gives each task an uncapped device and, in the node pool, a node of its own. Every job fits the hardware. */
+    /** Errs towards no: it gives each task uncapped devices and, in the node pool, a node of its own. Every job fits the hardware. */
     private boolean couldRun(Job job) {
         long watts = world.settings().agents() * BudgetRules.BASE_WATTS;
         long bytes = 0;
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             long tasks = GroupSize.min(group) + (long) GroupSize.spares(group);
             boolean inPool = job.getSpec().getPoolsCount() + group.getPoolsCount() > 0;
+            long devices = group.getAllDevices() ? world.settings().devicesPerAgent() : 1;
             watts += tasks
-                    * ((group.getResources().getDevicesCount() > 0 ? BudgetRules.DEVICE_WATTS : 1)
+                    * ((group.getResources().getDevicesCount() > 0 ? devices * BudgetRules.DEVICE_WATTS : 1)
                             + (inPool ? BudgetRules.BASE_WATTS : 0));
             // The nodes that have its inputs may have to be started as well.
             watts += (long) group.getInputsCount() * SimPool.NODES * BudgetRules.BASE_WATTS;
