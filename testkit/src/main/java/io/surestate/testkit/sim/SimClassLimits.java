@@ -77,6 +77,10 @@ final class SimClassLimits {
         spec.getGroupsBuilder(0).setExclusive(random.nextInt(3) == 0);
         try {
             Job admitted = ClassAdmission.admit(state, classed.build());
+            if (!Feasibility.isHardwareKnown(state, admitted.getSpec())) {
+                // The leader would accept it unchecked, which promises no start.
+                return job;
+            }
             boolean accepted = feasibility.refusal(state, admitted).isEmpty();
             world.events().count(accepted ? "class-accepted" : "class-infeasible");
             return accepted ? admitted : job;

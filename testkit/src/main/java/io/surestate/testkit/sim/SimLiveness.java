@@ -113,10 +113,10 @@ final class SimLiveness {
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             long tasks = GroupSize.min(group) + (long) GroupSize.spares(group);
             boolean inPool = job.getSpec().getPoolsCount() + group.getPoolsCount() > 0;
-            long devices = group.getAllDevices() ? world.settings().devicesPerAgent() : 1;
-            watts += tasks
-                    * ((group.getResources().getDevicesCount() > 0 ? devices * BudgetRules.DEVICE_WATTS : 1)
-                            + (inPool ? BudgetRules.BASE_WATTS : 0));
+            long devices = group.getAllDevices()
+                    ? world.settings().devicesPerAgent()
+                    : Math.min(1, group.getResources().getDevicesCount());
+            watts += tasks * (Math.max(1, devices * BudgetRules.DEVICE_WATTS) + (inPool ? BudgetRules.BASE_WATTS : 0));
             // The nodes that have its inputs may have to be started as well.
             watts += (long) group.getInputsCount() * SimPool.NODES * BudgetRules.BASE_WATTS;
             bytes += tasks * group.getResources().getPooledMemoryBytes();

@@ -206,7 +206,7 @@ class RegionsClusterTest {
             release("cut");
             assertThat(west.alice(RUN + "--follow --regions any -- printenv SURESTATE_NODE"))
                     .contains("west");
-            west.admin("cluster history --max-size 1Mi");
+            west.admin("cluster history --max-size 1Mi --details-first false");
             for (int filler = 0; filler < 50; filler++) {
                 west.alice(RUN + "--name filler --hold --env FILL=" + "x".repeat(30_000) + " -- true");
                 west.alice("job cancel filler");
