@@ -50,7 +50,7 @@ final class Mutants {
                                 "if (entry.revision() % 97 != 0) { kept.put(entry.revision(), added); }"))),
                 new Mutant(
                         "a command of a leader that was replaced takes effect",
-                        1,
+                        5,
                         List.of(core("Core", "if (term != 0 && term != context.term()) {", "if (term < 0) {"))),
                 new Mutant(
                         "the outcome of a request is forgotten",
@@ -84,7 +84,7 @@ final class Mutants {
                                 "Nominations.settle(txn, changed);"))),
                 new Mutant(
                         "commands about an earlier epoch of a node are taken",
-                        13,
+                        3,
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
                         "the lease of a suspected node is renewed",
@@ -103,7 +103,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        119,
+                        50,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
