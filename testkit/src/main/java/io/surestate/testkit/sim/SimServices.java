@@ -193,6 +193,7 @@ final class SimServices {
         } else if (hasSucceeded(status) && lastFlaw != Flaw.FAILS_LATE) {
             throw new AssertionError("the rollout of a version that " + lastFlaw + " has succeeded: " + status);
         } else if (status.getRollout() == RolloutState.ROLLOUT_STATE_FAILED) {
+            world.events().count("service-" + status.getRollout());
             if (!is(LAST_GOOD, status.getStable())) {
                 put(of(LAST_GOOD).setReplicas(2));
             } else if (status.getReady() == 2
