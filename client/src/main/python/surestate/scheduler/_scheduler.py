@@ -200,8 +200,9 @@ class Scheduler:
             _log.exception("the function has failed; its placements of this round are dropped")
             self._health.end(True, time.monotonic())
             self._paused_until = time.monotonic() + _ROUND_SECONDS
-            # A round that only the timer has caused is repeated too.
-            self._clock.wake_millis = millis
+            if not jobs:
+                # Only the timer can have caused this round, and it repeats it.
+                self._clock.wake_millis = millis
             for job in jobs:
                 job._reason = f"its scheduler has failed with {type(error).__name__}"
             return

@@ -274,8 +274,10 @@ public final class Scheduler {
             LOG.error("the function has failed; its placements of this round are dropped", failed);
             health.end(true, millis());
             pausedUntil = millis() + ROUND_MILLIS;
-            // A round that only the timer has caused is repeated too.
-            clock.wakeMillis = clusterMillis;
+            if (jobs.isEmpty()) {
+                // Only the timer can have caused this round, and it repeats it.
+                clock.wakeMillis = clusterMillis;
+            }
             String reason = "its scheduler has failed with " + failed.getClass().getSimpleName();
             jobs.forEach(job -> job.reason = reason);
             return;
