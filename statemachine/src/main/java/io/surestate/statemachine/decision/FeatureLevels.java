@@ -234,7 +234,7 @@ public final class FeatureLevels {
     public static final int ELEMENT_NUMBERS = 11;
 
     /** This is the highest level whose entries this build applies, and that of new clusters. */
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     private FeatureLevels() {}
 
