@@ -71,7 +71,7 @@ public record CheckpointDirectory(Path path) {
         }
     }
 
-    private List<Long> steps() throws IOException {
+    List<Long> steps() throws IOException {
         List<Long> steps = new ArrayList<>();
         if (!Files.isDirectory(path)) {
             return steps;

@@ -1,6 +1,8 @@
 package io.surestate.agent.checkpoint;
 
+import io.surestate.api.limits.AgentLimits;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +22,7 @@ public final class CheckpointWatch {
     private final AtomicBoolean polling = new AtomicBoolean();
     private final AtomicLong newest = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
+    private volatile List<Long> kept = List.of();
 
     public CheckpointWatch(CheckpointDirectory directory, Executor files) {
         this.directory = directory;
@@ -33,7 +36,11 @@ public final class CheckpointWatch {
         }
         files.execute(() -> {
             try {
-                newest.accumulateAndGet(directory.newestStep(), Math::max);
+                List<Long> steps = directory.steps().stream().sorted().toList();
+                kept = steps.stream()
+                        .skip(Math.max(0, steps.size() - AgentLimits.KEPT_STEPS_MAX))
+                        .toList();
+                newest.accumulateAndGet(steps.isEmpty() ? 0 : steps.get(steps.size() - 1), Math::max);
             } catch (IOException e) {
                 LOG.warn("Cannot read checkpoints in {}: {}", directory.path(), e.toString());
             } finally {
@@ -51,5 +58,10 @@ public final class CheckpointWatch {
 
     public long newestStep() {
         return newest.get();
+    }
+
+    /** Returns the newest steps of the last listing, ascending. */
+    public List<Long> keptSteps() {
+        return kept;
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * A task driver that simulates tasks on the caller's clock. Agent thread only.
@@ -20,6 +21,8 @@ import java.util.TreeMap;
  * <p>The driver outlives the agent core that uses it, as processes outlive an agent: give it to the next one.
  */
 public final class SimulatedDriver implements TaskDriver {
+    private static final int KEPT_STEPS = 3;
+
     private final TaskScript script;
     private final TreeMap<String, Virtual> tasks = new TreeMap<>();
     private long nextPid = 1;
@@ -131,6 +134,9 @@ public final class SimulatedDriver implements TaskDriver {
             long interval = Math.max(1, task.desired.getCheckpoint().getIntervalMillis());
             long until = Math.min(nowMillis, Math.min(endMillis, task.stopMillis));
             next.setCheckpointStep(task.desired.getResumeStep() + (until - task.startMillis) / interval);
+            next.clearKeptSteps();
+            LongStream.rangeClosed(Math.max(1, next.getCheckpointStep() - KEPT_STEPS + 1), next.getCheckpointStep())
+                    .forEach(next::addKeptSteps);
         }
         if (nowMillis >= task.stopMillis && task.stopMillis < endMillis) {
             next.setSignal(task.fenced ? 9 : 15);

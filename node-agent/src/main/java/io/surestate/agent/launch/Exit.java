@@ -1,6 +1,7 @@
 package io.surestate.agent.launch;
 
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * How a program ended.
@@ -11,6 +12,9 @@ import java.util.Optional;
 public record Exit(int code, int signal) {
     private static final int SIGNAL_BASE = 128;
     private static final int SIGNAL_MAX = 64;
+
+    /** They are SIGHUP, SIGKILL and SIGTERM. */
+    private static final Set<Integer> SHUTDOWN_SIGNALS = Set.of(1, 9, 15);
 
     /** Reads the launcher's {@code CODE SIGNAL}. */
     static Optional<Exit> parse(String text) {
@@ -29,5 +33,10 @@ public record Exit(int code, int signal) {
     public Exit ofRuntime() {
         int killer = code - SIGNAL_BASE;
         return signal == 0 && killer > 0 && killer <= SIGNAL_MAX ? new Exit(0, killer) : this;
+    }
+
+    /** Returns whether a signal that init sends at a shutdown killed the program, or the child whose status it passed on. */
+    public boolean isByShutdownSignal() {
+        return SHUTDOWN_SIGNALS.contains(ofRuntime().signal());
     }
 }

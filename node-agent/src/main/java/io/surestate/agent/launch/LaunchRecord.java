@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param inSubmitDirectory whether the task started there
  * @param cpuMillis of the ended program and the processes that it waited for; 0 = unknown
  * @param unwritten is {@code stdout} or {@code stderr} if the file of that stream refused a write
+ * @param duringShutdown whether the machine was shutting down when the program ended
  */
 public record LaunchRecord(
         Optional<ProcessId> launcher,
@@ -30,9 +31,10 @@ public record LaunchRecord(
         String error,
         boolean inSubmitDirectory,
         long cpuMillis,
-        Optional<String> unwritten) {
+        Optional<String> unwritten,
+        boolean duringShutdown) {
     public static final LaunchRecord NONE = new LaunchRecord(
-            Optional.empty(), Optional.empty(), Optional.empty(), false, "", false, 0, Optional.empty());
+            Optional.empty(), Optional.empty(), Optional.empty(), false, "", false, 0, Optional.empty(), false);
 
     /** Reads the claim that a launcher won; nothing is known from one that nobody or an agent won. */
     public static LaunchRecord read(Path claim) throws IOException {
@@ -57,7 +59,8 @@ public record LaunchRecord(
                         .filter(millis -> millis.matches("[0-9]{1,18}"))
                         .map(Long::valueOf)
                         .orElse(0L),
-                line(whole, "unwritten "));
+                line(whole, "unwritten "),
+                line(whole, "shutdown").isPresent());
     }
 
     /** Its launcher, while that is busy with it. */

@@ -158,6 +158,11 @@ public record TaskDirectory(Path path) {
         return path.resolve("fenced");
     }
 
+    /** The kernel killed one of its processes for lack of memory. Unlike the cgroup's count, this outlasts a reboot. */
+    public Path outOfMemoryMark() {
+        return path.resolve("out-of-memory");
+    }
+
     /** The signal that warns of the time limit was sent. */
     public Path warnedMark() {
         return path.resolve("warned");

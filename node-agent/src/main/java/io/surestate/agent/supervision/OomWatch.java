@@ -1,7 +1,10 @@
 package io.surestate.agent.supervision;
 
 import io.surestate.agent.cgroup.ControlGroup;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.manifest.Quantity;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 
 /** Detects OOM kills in a task's cgroup. The kernel keeps the count, so a restarted agent sees them too. Agent thread only. */
@@ -10,13 +13,17 @@ final class OomWatch {
 
     private final Optional<ControlGroup> group;
     private final long limitBytes;
+    private final TaskDirectory directory;
     private long nextPollMillis = Long.MIN_VALUE;
-    private ControlGroup.Shortage shortage = ControlGroup.Shortage.NONE;
+    private ControlGroup.Shortage shortage;
 
     /** @param limitBytes 0 = unlimited */
-    OomWatch(Optional<ControlGroup> group, long limitBytes) {
+    OomWatch(Optional<ControlGroup> group, long limitBytes, TaskDirectory directory) {
         this.group = group;
         this.limitBytes = limitBytes;
+        this.directory = directory;
+        this.shortage =
+                Files.exists(directory.outOfMemoryMark()) ? ControlGroup.Shortage.KILLED : ControlGroup.Shortage.NONE;
     }
 
     /** As {@link #killed}, but reads the cgroup only twice a second. */
@@ -32,8 +39,19 @@ final class OomWatch {
     boolean killed() {
         if (shortage != ControlGroup.Shortage.KILLED && group.isPresent()) {
             shortage = group.get().shortage();
+            if (shortage == ControlGroup.Shortage.KILLED) {
+                mark();
+            }
         }
         return shortage == ControlGroup.Shortage.KILLED;
+    }
+
+    private void mark() {
+        try {
+            directory.mark(directory.outOfMemoryMark());
+        } catch (IOException diskFull) {
+            // The cgroup has the count until the next boot.
+        }
     }
 
     /** Whether, at the last reading, the task had been killed by the kernel or had nothing left to reclaim. */

@@ -110,7 +110,7 @@ final class ProcessTask {
         this.killer = new TreeKiller(!desired.getGroup().getImage().isEmpty());
         this.warning = new TimeLimitWarning(directory, desired);
         this.requested = new RequestedSignals(directory, desired.getGroup());
-        this.oom = new OomWatch(group, desired.getAllocation().getClaim().getMemoryBytes());
+        this.oom = new OomWatch(group, desired.getAllocation().getClaim().getMemoryBytes(), directory);
         this.claim = origin.claim().map(Path::toFile);
         this.signal = CheckpointSignal.of(desired);
         this.report = TaskStates.report(
@@ -227,7 +227,10 @@ final class ProcessTask {
             fencedBefore = Files.exists(directory.fenceMark());
         }
         refresh();
-        publishCheckpoint(nowMillis);
+        if (record.leader().isPresent()) {
+            // An earlier listing could have steps that the start has yet to set aside, which would then be committed.
+            publishCheckpoint(nowMillis);
+        }
         if (isBeingLaunched(nowMillis, scans.table())) {
             return;
         }
@@ -305,7 +308,10 @@ final class ProcessTask {
         Optional<String> failure =
                 launchFailure.isEmpty() ? unprepared(nowMillis) : Optional.of("cannot be started: " + launchFailure);
         if (failure.isPresent() && directory.winClaim(origin.incarnation())) {
-            fail(launchFailureCode, failure.get());
+            if (launchFailure.isEmpty() || lastCheckpointSeen(nowMillis)) {
+                checkpoints.ifPresent(this::publishKeptSteps);
+                fail(launchFailureCode, failure.get());
+            }
             return true;
         }
         // Most launches complete before this check is needed.
@@ -343,7 +349,15 @@ final class ProcessTask {
                 report =
                         report.toBuilder().setCheckpointStep(watch.newestStep()).build();
             }
+            publishKeptSteps(watch);
         });
+    }
+
+    private void publishKeptSteps(CheckpointWatch watch) {
+        List<Long> kept = watch.keptSteps();
+        if (!kept.equals(report.getKeptStepsList())) {
+            report = report.toBuilder().clearKeptSteps().addAllKeptSteps(kept).build();
+        }
     }
 
     /** Whether the checkpoints were looked at since the last process was gone, or will not be seen any more. */
@@ -436,7 +450,8 @@ final class ProcessTask {
                 .toList();
     }
 
-    private void conclude() throws IOException {
+    /** Ends the task by its record and marks. None of its processes may be left. */
+    void conclude() throws IOException {
         refresh();
         Optional<Exit> recorded = hasImage() ? record.exit().map(Exit::ofRuntime) : record.exit();
         // The same result whether or not a script reached its end after its child was killed.

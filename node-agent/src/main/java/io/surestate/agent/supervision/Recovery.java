@@ -3,6 +3,7 @@ package io.surestate.agent.supervision;
 import io.surestate.agent.checkpoint.CheckpointWatch;
 import io.surestate.agent.environment.TaskEnvironment;
 import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
@@ -85,7 +86,11 @@ final class Recovery {
                 settings.checkpoints(desired).map(found -> new CheckpointWatch(found, files)),
                 ProcessTask.Origin.journalled(directory, start.incarnation(), settings.stopGrace()));
         if (!start.bootId().equals(settings.bootId())) {
-            task.end(TaskState.TASK_STATE_LOST, "the machine was restarted");
+            if (finishedBeforeReboot(directory, LaunchRecord.read(directory.claim(start.incarnation())))) {
+                task.conclude();
+            } else {
+                task.end(TaskState.TASK_STATE_LOST, "the machine was restarted");
+            }
         } else if (directory.winClaim(start.incarnation())) {
             LOG.info("Recovered allocation {}: its task never started", directory.id());
             Files.deleteIfExists(directory.journal());
@@ -94,6 +99,18 @@ final class Recovery {
         task.prepared();
         LOG.info("Reattached to the task of allocation {}", directory.id());
         return Optional.of(task);
+    }
+
+    /** Returns whether the program ended by itself. A failure that the shutdown may have caused is a loss of the node. */
+    private static boolean finishedBeforeReboot(TaskDirectory directory, LaunchRecord record) {
+        if (record.exit().isEmpty() || Files.exists(directory.stopMark())) {
+            return false;
+        }
+        Exit exit = record.exit().get();
+        boolean succeeded = exit.equals(new Exit(0, 0)) && record.unwritten().isEmpty();
+        return succeeded
+                || Files.exists(directory.outOfMemoryMark())
+                || !(record.duringShutdown() || exit.isByShutdownSignal());
     }
 
     /** A process of a task of this node whose journal is lost. */

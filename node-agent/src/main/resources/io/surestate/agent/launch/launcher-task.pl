@@ -69,8 +69,22 @@ sub ended {
     my ($leader, $record, $flags) = @_;
     my $cpu_before = children_seconds();
     return 0 if waitpid($leader, $flags) != $leader;
+    # systemd makes this file when a shutdown begins, before it takes the network and the mounts away.
+    syswrite $record, "shutdown\n" if -e '/run/nologin';
     # A failed write is ignored, because the output of the program's children must be read even if the disk is full.
     syswrite $record, sprintf "cpu %.0f\nexit %d %d\n", 1000 * (children_seconds() - $cpu_before), $? >> 8, $? & 127;
+    return 1;
+}
+
+# Makes the record and the marks beside it outlast a power cut, so that a program that has ended does not run again.
+sub sync_record {
+    my ($record) = @_;
+    require IO::Handle;
+    $record->sync;
+    for my $path (qw(. ..)) {
+        open my $directory, '<', $path or next;
+        $directory->sync;
+    }
     return 1;
 }
 
@@ -181,11 +195,17 @@ sub launch {
     my @outputs = ({ from => $out, name => 'stdout', parts => $parts }, { from => $err, name => 'stderr', parts => $parts });
     $_->{copier} = start_copier(\%plan, $_, $file_errors_end) for @outputs;
     close $file_errors_end;
-    my $over = 0;
-    copy_outputs($part_bytes, sub { $over ||= ended($leader, $record, WNOHANG) }, @outputs);
-    $over || ended($leader, $record, 0);
+    my ($ended_at, $synced);
+    my $look = sub {
+        $ended_at ||= ended($leader, $record, WNOHANG) && time;
+        # Children of the program may keep its outputs open for long.
+        $synced ||= sync_record($record) if $ended_at && abs(time - $ended_at) > LOOK_SECONDS;
+    };
+    copy_outputs($part_bytes, $look, @outputs);
+    $ended_at || ended($leader, $record, 0);
     await_copier($_, $record, $part_bytes) for grep { $_->{copier} } @outputs;
     note($record, "copied\n");
+    sync_record($record);
 }
 
 1;

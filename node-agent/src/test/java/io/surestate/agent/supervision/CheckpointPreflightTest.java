@@ -9,6 +9,9 @@ import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,5 +55,41 @@ class CheckpointPreflightTest {
         Path step = Files.createDirectories(root.resolve("checkpoints/7-0/worker/" + published));
         assertThat(resume(minCount).getState().name()).endsWith(state);
         assertThat(step).exists();
+    }
+
+    @Test
+    void failedStartReportsTheNewestKeptStepsAndPublishesNone() throws IOException {
+        for (int step = 40; step < 60; step++) {
+            Files.createDirectories(root.resolve("checkpoints/7-0/worker/1/" + step));
+        }
+        TaskReport report = resume(0);
+        assertThat(report.getState()).isEqualTo(TaskState.TASK_STATE_FAILED);
+        assertThat(report.getKeptStepsList()).hasSize(16).startsWith(44L).endsWith(59L);
+        assertThat(report.getCheckpointStep()).isZero();
+        assertThat(root.resolve("checkpoints/7-0/worker/1/59")).exists();
+    }
+
+    @Test
+    void stepThatASlowStartSetsAsideIsNeverPublished() throws IOException {
+        for (int step : List.of(35, 36, 37)) {
+            Files.createDirectories(root.resolve("checkpoints/7-0/worker/1/" + step));
+        }
+        List<Runnable> delayed = new ArrayList<>();
+        Executor delaysFirst = work -> {
+            if (delayed.isEmpty()) {
+                delayed.add(work);
+            } else {
+                work.run();
+            }
+        };
+        try (RealDriver real = new RealDriver(root)) {
+            real.restart("two", new ProcessDriver.Workers(delaysFirst, Runnable::run, Runnable::run, Runnable::run));
+            real.driver().start(Tasks.withCheckpoints(Tasks.shell(1, "true"), 36));
+            real.driver().poll(RealProcesses.nowMillis());
+            delayed.get(0).run();
+            real.awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
+            assertThat(real.report("a-1").getCheckpointStep()).isEqualTo(36);
+            assertThat(real.report("a-1").getKeptStepsList()).containsExactly(35L, 36L);
+        }
     }
 }

@@ -59,6 +59,9 @@ public interface AgentLimits {
     /** Entries of one checkpoint directory that an agent looks at. */
     int CHECKPOINT_ENTRIES_MAX = 10_000;
 
+    /** An agent reports so many of a task's checkpoint steps, the newest. The state machine depends on this number. */
+    int KEPT_STEPS_MAX = 16;
+
     /** Tasks that one node knows at one time, ended ones that the ledger still lists included. */
     int TASKS_PER_NODE_MAX = 10_000;
 
