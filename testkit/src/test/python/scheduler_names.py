@@ -49,7 +49,7 @@ def attributes(definition) -> Iterator[str]:
 
 
 def is_property(method):
-    return any(ast.unparse(decorator).endswith("property") for decorator in method.decorator_list)
+    return any(ast.unparse(decorator).lower().endswith("property") for decorator in method.decorator_list)
 
 
 def methods(definition) -> Iterator[ast.FunctionDef]:

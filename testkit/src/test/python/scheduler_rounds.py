@@ -186,6 +186,27 @@ class Rounds(unittest.TestCase):
         (job,) = self.cache.running()
         self.assertEqual((job.run_millis, job.waited_millis), (400, 500))
 
+    def test_times_follow_the_clock_until_a_scheduler_sets_them(self):
+        noted, other = self.job("a", {}), self.job("b", {})
+        noted.waited_millis += 7
+        self.assertEqual(other.waited_millis, 0)
+        self.cache.clock.now_millis = 1000
+        self.assertEqual((noted.waited_millis, other.waited_millis), (7, 1000))
+
+    def test_no_new_property_refuses_a_value_that_a_scheduler_notes(self):
+        job = self.job("a", {})
+        holders = [job, job.tasks[0]]
+        self.decide(holders.append, job)
+        self.running("b", 0)
+        refused = set()
+        for holder in holders + self.cache.running():
+            for name in (name for name in dir(holder) if not name.startswith("_")):
+                try:
+                    setattr(holder, name, None)
+                except AttributeError:
+                    refused.add(name)
+        self.assertEqual(refused, {"moving", "running"})
+
     def test_the_earliest_timer_of_the_last_round_counts(self):
         self.decide(lambda round: [round.wake_after(millis) for millis in (30, 10.5, 20)])
         self.assertEqual(self.cache.clock.wake_millis, 11)

@@ -2,9 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from typing import Any
+
 from ._proto import Message, enum
 
 _RUNNING = enum("JOB_PHASE_RUNNING")
+
+
+class AssignableProperty:
+    """It is computed at each read, until a scheduler stores a value of its own under that name."""
+
+    def __init__(self, compute: Callable[[Any], int]) -> None:
+        self._compute = compute
+        self.__doc__ = compute.__doc__
+
+    def __get__(self, job: object, owner: type | None = None) -> Any:
+        return self if job is None else self._compute(job)
 
 
 class Clock:

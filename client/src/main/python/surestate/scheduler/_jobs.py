@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from ._clock import Clock
+from ._clock import AssignableProperty, Clock
 from ._proto import Message, enum, message
 
 WHOLE = 1000
@@ -48,13 +48,13 @@ class Task:
 class PendingJob:
     """A job that waits for a placement. message is its Job message."""
 
-    def __init__(self, job: Message, clock: Clock) -> None:
+    def __init__(self, job: Message, clock: Clock | None = None) -> None:
         self.message = job
         self.uid: str = job.uid
         self.name: str = job.name
         self.tenant: str = job.tenant
         self.priority: int = job.spec.priority
-        self._clock = clock
+        self._clock = clock or Clock()
         # What the library remembers, until the job has another version.
         self._reason: str = job.status.scheduler_reason
         self._report_at = 0.0
@@ -68,12 +68,12 @@ class PendingJob:
         """Whether it runs, and must leave a draining node."""
         return bool(self.message.status.phase == RUNNING)
 
-    @property
+    @AssignableProperty
     def run_millis(self) -> int:
         """For how long it has had resources, in all its attempts."""
         return self._clock.run_millis(self.message)
 
-    @property
+    @AssignableProperty
     def waited_millis(self) -> int:
         """The rest of the time since it was submitted."""
         return self._clock.waited_millis(self.message)

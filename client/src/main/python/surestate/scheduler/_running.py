@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ._clock import Clock
+from ._clock import AssignableProperty, Clock
 from ._proto import Message
 
 
@@ -28,12 +28,12 @@ class RunningJob:
         self.device_milli: int = sum(device.milli for claim in claims for device in claim.devices)
         self._clock = clock
 
-    @property
+    @AssignableProperty
     def run_millis(self) -> int:
         """For how long it has had resources, in all its attempts."""
         return self._clock.run_millis(self.message)
 
-    @property
+    @AssignableProperty
     def waited_millis(self) -> int:
         """The rest of the time since it was submitted."""
         return self._clock.waited_millis(self.message)
