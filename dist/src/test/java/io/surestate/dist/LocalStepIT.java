@@ -113,6 +113,11 @@ class LocalStepIT {
     }
 
     @Test
+    void anotherShortOptionGoesToSsctlWithoutAWarning() {
+        assertThat(run("srun -v true 2>&1").output().strip()).isEqualTo("slurm srun -v true");
+    }
+
+    @Test
     void aNonBlockingPipeGetsAllOutput() throws IOException {
         Files.writeString(directory.resolve("reader.pl"), """
                 use Fcntl;

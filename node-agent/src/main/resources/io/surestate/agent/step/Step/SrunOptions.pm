@@ -31,7 +31,8 @@ sub parse {
         my $word = shift @words;
         last if $word eq '--';
         my ($name, $value) = $word =~ /\A--([^=]+)(?:=(.*))?\z/s ? ($1, $2) : $word =~ /\A-(.)(.+)?\z/s ? ($LONG_NAMES{$1}, $2) : ();
-        $options{ $name // return } = value_of($name, $value, \@words) // return;
+        return if !defined $name;
+        $options{$name} = value_of($name, $value, \@words) // return;
     }
     return @words && !grep({ $_ eq ':' } @words) ? (\%options, @words) : ();
 }
