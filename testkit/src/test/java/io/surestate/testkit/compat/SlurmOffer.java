@@ -15,9 +15,11 @@ final class SlurmOffer {
             "sbatch",
             "scancel",
             "scontrol",
+            "sdiag",
             "seff",
             "sinfo",
             "squeue",
+            "sreport",
             "srun",
             "sshare",
             "sstat");

@@ -139,6 +139,9 @@ record ReleasedData(Release release, Path directory) {
             lists.add("job get " + Files.readString(jobWithSteps()));
             lists.addAll(List.of("job get classed", "job get again", "job events again"));
         }
+        if (release.hasLevel(FeatureLevels.USAGE_SUMS)) {
+            lists.addAll(List.of("job get either", "job get bulk"));
+        }
         return lists;
     }
 

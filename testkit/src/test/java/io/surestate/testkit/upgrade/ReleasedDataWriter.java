@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the data of {@link ReleasedDataTest} with the programs of a release:
- * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_5_0}.
+ * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_6_0}.
  */
 @ExtendWith(ReleasedAddressLock.class)
 class ReleasedDataWriter {
@@ -84,6 +84,9 @@ class ReleasedDataWriter {
                 fillQueue(api);
                 if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
                     fillClasses(api);
+                }
+                if (release.hasLevel(FeatureLevels.USAGE_SUMS)) {
+                    fillAccounting(api);
                 }
                 ssctl("backup", data.backup().toString());
             }
@@ -207,6 +210,27 @@ class ReleasedDataWriter {
         run("again", 1, "FAKE_RUN_MILLIS=0", "--wait");
         ssctl("job", "requeue", "again", "--finished");
         awaitPhase(api, "again", JobPhase.JOB_PHASE_SUCCEEDED);
+    }
+
+    /** Stores what a release with sums of usage has besides. */
+    private void fillAccounting(Api api) throws IOException {
+        Path whole = Files.writeString(directory.resolve("whole.yaml"), "jobclass: {name: whole, exclusive: true}");
+        ssctl("apply", "-f", whole.toString());
+        ssctl("cluster history --details-first true".split(" ", -1));
+        Path job = Files.writeString(directory.resolve("either.yaml"), """
+                name: either
+                class: whole,debug
+                timeLimit: 30m
+                held: true
+                notify: [{url: "%s", events: [IDLE]}]
+                command: train
+                """.formatted(ReleasedWebhook.URL));
+        ssctl("job", "submit", "-f", job.toString());
+        run("bulk", 1, "FAKE_RUN_MILLIS=0", "--array", "1-40", "--hold");
+        ssctl("slurm", "scancel", "bulk_2", "bulk_3", "bulk_5");
+        await().atMost(SOON)
+                .until(() ->
+                        !api.status().getMeta().getHistoryMarks().getSummed().isEmpty());
     }
 
     private String ssctl(String... arguments) throws IOException {
