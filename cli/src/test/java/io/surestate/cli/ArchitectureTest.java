@@ -72,7 +72,11 @@ class ArchitectureTest {
             .should()
             .callMethod(QueueSettings.class, "getStrictSlurm")
             .orShould()
-            .accessField(SlurmMode.class, "STRICT");
+            .callMethod(QueueSettings.class, "getSlurmEdition")
+            .orShould()
+            .accessField(SlurmMode.class, "EDITION_1")
+            .orShould()
+            .accessField(SlurmMode.class, "EDITION_2");
 
     @ArchTest
     static final ArchRule THE_CORE_IS_KNOWN_THROUGH_THE_SIMULATOR_ALONE = noClasses()

@@ -129,6 +129,9 @@ public final class StepProtocol {
     /** This variable is set in a job that was submitted in strict Slurm mode. */
     public static final String STRICT_VARIABLE = "SLURM_SURESTATE_STRICT";
 
+    /** This variable has the edition of such a job. Tasks that were started before 0.7.0 lack it. */
+    public static final String EDITION_VARIABLE = "SLURM_SURESTATE_EDITION";
+
     /** This variable is set for the srun that starts the only step of a job that another srun has submitted. */
     public static final String SRUN_JOB_VARIABLE = "SLURM_SURESTATE_SRUN_JOB";
 

@@ -1,6 +1,7 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
+import io.surestate.api.SlurmEditions;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.SchedulingGrpc;
@@ -8,6 +9,7 @@ import io.surestate.api.v1.SetQueueSettingsRequest;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -61,6 +63,13 @@ public final class QueueSettingsCommand extends ClusterCommand {
     private Optional<Truth> strictSlurm = Optional.empty();
 
     @Option(
+            names = "--slurm-edition",
+            paramLabel = "N",
+            description = "The edition of strict Slurm mode; 1 to " + SlurmEditions.NEWEST
+                    + ". A new cluster has the newest, and an upgrade keeps it.")
+    private Optional<Integer> slurmEdition = Optional.empty();
+
+    @Option(
             names = "--limit-external-schedulers",
             arity = "1",
             converter = Truth.Converter.class,
@@ -82,6 +91,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Override
     protected int execute(Session session) {
 
+        slurmEdition.ifPresent(edition -> checkEdition(session, edition));
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -90,11 +100,12 @@ public final class QueueSettingsCommand extends ClusterCommand {
             throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
                     + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel.isPresent()) {
+        if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel.isPresent() || slurmEdition.isPresent()) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
             userFairShare.map(Truth.TRUE::equals).ifPresent(changed::setUserFairShare);
             strictSlurm.map(Truth.TRUE::equals).ifPresent(changed::setStrictSlurm);
+            slurmEdition.ifPresent(changed::setSlurmEdition);
             limitExternalSchedulers.map(Truth.TRUE::equals).ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
@@ -115,10 +126,25 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
                                 .pair(
+                                        "Slurm edition:",
+                                        settings.getStrictSlurm() || slurmEdition.isPresent() ? edition(session) : "")
+                                .pair(
                                         "Limits on external schedulers:",
                                         settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
+    }
+
+    private static void checkEdition(Session session, int edition) {
+        SlurmEditions.problem("--slurm-edition", edition).ifPresent(problem -> {
+            throw CliException.usage(problem);
+        });
+        ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SLURM_EDITIONS, "for --slurm-edition");
+    }
+
+    private static String edition(Session session) {
+        int edition = SlurmEditions.of(session.status().getMeta());
+        return edition + (edition < SlurmEditions.NEWEST ? " (the newest is " + SlurmEditions.NEWEST + ")" : "");
     }
 
     private static long millis(String option, String text) {

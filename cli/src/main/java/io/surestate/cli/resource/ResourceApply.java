@@ -10,6 +10,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.Warnings;
+import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -97,6 +98,9 @@ public final class ResourceApply extends ClusterCommand {
             throw CliException.refused(
                     "ILLEGAL_STATE: jobclass: exclusive, which older servers ignore (expected: a cluster at feature level "
                             + FeatureLevels.CLASS_CHOICES + ")");
+        }
+        if (resources.stream().anyMatch(resource -> resource.getQueuesettings().hasSlurmEdition())) {
+            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SLURM_EDITIONS, "for slurmEdition");
         }
         int level = FeatureLevels.SNP_LAUNCH_RULES;
         if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)

@@ -74,8 +74,15 @@ class ListingsTest {
     }
 
     private void beStrict() {
+        beStrict(11);
+    }
+
+    private void beStrict(int featureLevel) {
         GetStatusResponse.Builder status = GetStatusResponse.newBuilder();
-        status.getMetaBuilder().getQueueSettingsBuilder().setStrictSlurm(true);
+        status.getMetaBuilder()
+                .setFeatureLevel(featureLevel)
+                .getQueueSettingsBuilder()
+                .setStrictSlurm(true);
         cluster.alsoInStatus = status.build();
     }
 
@@ -158,6 +165,10 @@ class ListingsTest {
         String line = "sacct -nPX -j 31 -o State,Start,NodeList,AllocCPUS,AllocTRES,ReqTRES,TotalCPU";
         assertThat(printed(line))
                 .isEqualTo("CANCELLED|Unknown||1|cpu=1,mem=256M,node=1|cpu=1,mem=256M,node=1|00:00:00");
+        assertThat(printed("sacct -PX -j 31 -o ALL")).doesNotContain("AssocID");
+
+        beStrict(10);
+        assertThat(printed(line)).isEqualTo("CANCELLED|Unknown||1|cpu=1,mem=256M,node=1|cpu=1,mem=256M,node=1|");
         assertThat(printed("sacct -PX -j 31 -o ALL")).doesNotContain("AssocID");
 
         beStrict();

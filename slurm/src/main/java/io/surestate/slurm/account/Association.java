@@ -4,6 +4,7 @@ import io.surestate.api.ClassAccess;
 import io.surestate.api.Quotas;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Identity;
@@ -17,6 +18,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.ClusterName;
+import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ import java.util.stream.Stream;
  */
 public record Association(
         String cluster,
+        SlurmMode mode,
         TenantStatus status,
         String user,
         String home,
@@ -88,7 +91,8 @@ public record Association(
         Map<String, String> parents = new HashMap<>();
         tenants.forEach(status ->
                 parents.put(status.getTenant().getName(), status.getTenant().getParent()));
-        String cluster = ClusterName.of(session.status().getMeta(), context.environment());
+        ClusterMeta meta = session.status().getMeta();
+        String cluster = ClusterName.of(meta, context.environment());
         List<Association> rows = new ArrayList<>();
         for (TenantStatus status : tenants) {
             String account = status.getTenant().getName();
@@ -105,8 +109,8 @@ public record Association(
                     .forEach(shown::add);
             Map<String, UserShare> shares = shares(status);
             UserShare usual = status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount(status);
-            shown.forEach(name -> rows.add(
-                    new Association(cluster, status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
+            shown.forEach(name -> rows.add(new Association(
+                    cluster, SlurmMode.of(meta), status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
         }
         return rows;
     }
@@ -191,7 +195,7 @@ public record Association(
 
     /** The scheduler keeps the usage of users only with fair share among them, and that of an older release reports none. */
     private String rawUsage() {
-        if (!status.hasDecayedCpuSeconds() || (isUser() && status.getUsersCount() == 0)) {
+        if (!mode.fillsUsageFields() || !status.hasDecayedCpuSeconds() || (isUser() && status.getUsersCount() == 0)) {
             return "";
         }
         return Long.toString(isUser() ? share.getDecayedCpuSeconds() : status.getDecayedCpuSeconds());

@@ -330,8 +330,10 @@ public final class SbatchJob {
         Stream.of("mem", "mem-per-cpu")
                 .forEach(name -> options.get(name, Values::bytes)
                         .ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
-        if (options.has("oversubscribe")) {
+        if (options.has("oversubscribe") && cluster.mode().recordsOversubscribe()) {
             notes.put(OVERSUBSCRIBE, "1");
+        } else if (options.has("oversubscribe")) {
+            submitter.warn("no counterpart in Surestate, ignored: --oversubscribe");
         }
         MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
         notes.put(USER, submitter.caller().account().userName(submitter.environment()));

@@ -16,7 +16,7 @@ public final class TemporaryDisk {
         if (options.has("tmp") && cluster.mode().reservesTemporaryDisk()) {
             options.get("tmp", Values::bytes).ifPresent(group.getResourcesBuilder()::setStorageBytes);
         } else if (options.has("tmp")) {
-            submitter.warn("only strict mode reserves disk space, ignored: --tmp");
+            submitter.warn("only strict mode from edition 2 reserves disk space, ignored: --tmp");
         }
     }
 

@@ -133,7 +133,8 @@ final class Sacct extends SlurmCommand {
                 : columns;
         boolean slurmsLong = options.has("long") && !options.has("format") && mode.hasLongFormatsOfSlurm();
         return new AccountingTable<>(
-                StepAccounting.columns(shown, times(), nowMillis),
+                StepAccounting.columns(
+                        mode.fillsUsageFields() ? shown : AccountingColumns.withoutUsage(shown), times(), nowMillis),
                 slurmsLong ? AccountingFields.LONG : AccountingFields.expand(format(options), columns, mode),
                 options);
     }

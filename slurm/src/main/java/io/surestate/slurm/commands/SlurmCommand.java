@@ -17,6 +17,7 @@ import io.surestate.tls.TlsException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -57,8 +58,9 @@ abstract class SlurmCommand implements Callable<Integer> {
 
     /** The version needs no cluster, so one that does not answer counts as not strict. */
     private SlurmMode mode() {
-        if (context.environment().containsKey("SURESTATE_JOB_UID")) {
-            return SlurmMode.ofJob(context.environment());
+        Optional<SlurmMode> ofJob = SlurmMode.recordedIn(context.environment());
+        if (context.environment().containsKey("SURESTATE_JOB_UID") && ofJob.isPresent()) {
+            return ofJob.get();
         }
         try (Session session = connection.openIfConfigured()) {
             return SlurmMode.of(session.status().getMeta());

@@ -181,9 +181,10 @@ final class Srun extends SlurmCommand {
                     .getJob();
             JoinedJob.requireRunning(job, id);
             List<String> beyond = beyondOneCommand(options);
+            boolean hasLayout = Stream.of("export", "ntasks-per-node", "exclude", "relative", "het-group")
+                    .anyMatch(options::has);
             boolean step = !beyond.isEmpty()
-                    || Stream.of("export", "ntasks-per-node", "exclude", "relative", "het-group")
-                            .anyMatch(options::has)
+                    || (hasLayout && cluster.mode().joinsWithStepForLayout())
                     || options.hosts("nodelist").size() > 1
                     || options.components().size() > 1
                     || cluster.mode().joinsJobsWithStep();

@@ -46,8 +46,9 @@ public final class JobDetails {
     public List<String> lines(JobRecord row) {
         boolean throttled = row.job().getSpec().getArray().getMaxRunning() > 0;
         String array = row.index().isEmpty() ? "" : "ArrayJobId ArrayTaskId " + (throttled ? "ArrayTaskThrottle " : "");
+        boolean isComponent = mode.showsComponentsAndGres() && RequestColumns.isHeterogeneous(row);
         Stream<String> before = Stream.of(
-                "JobId " + array + (RequestColumns.isHeterogeneous(row) ? "HetJobId HetJobOffset " : "") + "JobName",
+                "JobId " + array + (isComponent ? "HetJobId HetJobOffset " : "") + "JobName",
                 "UserId GroupId SurestateName",
                 "Priority Nice Account QOS",
                 "JobState Reason Dependency",
@@ -194,7 +195,7 @@ public final class JobDetails {
                 .map(mebibytes -> SlurmText.size(Long.parseLong(mebibytes) * Values.MEBIBYTE));
     }
 
-    private static Stream<String> nodeLines(JobRecord row) {
+    private Stream<String> nodeLines(JobRecord row) {
         if (row.state() != SlurmState.RUNNING && row.state() != SlurmState.COMPLETING) {
             return Stream.empty();
         }
@@ -205,7 +206,8 @@ public final class JobDetails {
                         .add(held.getClaim()));
         return Stream.concat(
                 Stream.of("JOB_GRES="
-                        + SlurmText.orNull(devices(claims, row.cluster().hardware()))),
+                                + SlurmText.orNull(devices(claims, row.cluster().hardware())))
+                        .filter(line -> mode.showsComponentsAndGres()),
                 claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue())));
     }
 

@@ -58,7 +58,7 @@ public final class NodeFacts {
 
     /** Returns the newest reading of a node that is ready, if its agent has sent one to this leader. */
     Optional<HostReading> reading(Node node) {
-        return node.getStatus().getState() == NodeState.NODE_STATE_READY
+        return node.getStatus().getState() == NodeState.NODE_STATE_READY && mode().showsHostReadings()
                 ? Optional.ofNullable(readings.get().get(node.getName()))
                 : Optional.empty();
     }

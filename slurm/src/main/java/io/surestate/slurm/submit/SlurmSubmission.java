@@ -106,8 +106,11 @@ public final class SlurmSubmission {
                     .println("warning: the cluster sends no mail, or none to this recipient, ignored: --mail-type");
         }
         if (testOnly) {
-            ExpectedStart.ask(session, job.build(), admitted, context.caller().zone())
-                    .forEach(line -> context.err().println(log.command() + ": " + line));
+            if (cluster.mode().printsExpectedStart()) {
+                ExpectedStart.ask(
+                                session, job.build(), admitted, context.caller().zone())
+                        .forEach(line -> context.err().println(log.command() + ": " + line));
+            }
             if (!cluster.mode().printsOnlyExpectedStart()) {
                 context.err().println(ClusterQueries.nameOf(admitted) + " is valid; nothing was changed");
             }

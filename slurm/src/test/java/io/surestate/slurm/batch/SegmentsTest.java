@@ -40,7 +40,7 @@ class SegmentsTest {
 
         @Override
         public SlurmMode mode() {
-            return strict ? SlurmMode.STRICT : SlurmMode.DEFAULT;
+            return strict ? SlurmMode.EDITION_1 : SlurmMode.DEFAULT;
         }
     };
 

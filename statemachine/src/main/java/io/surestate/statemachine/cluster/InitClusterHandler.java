@@ -1,5 +1,6 @@
 package io.surestate.statemachine.cluster;
 
+import io.surestate.api.SlurmEditions;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
@@ -37,6 +38,9 @@ public final class InitClusterHandler {
         ClusterMeta.Builder meta = ClusterMeta.newBuilder();
         if (command.hasHistoryLimits()) {
             meta.setHistoryLimits(command.getHistoryLimits());
+        }
+        if (command.getFeatureLevel() >= FeatureLevels.SLURM_EDITIONS) {
+            meta.getQueueSettingsBuilder().setSlurmEdition(SlurmEditions.ofLevel(command.getFeatureLevel()));
         }
         txn.add(new Change.MetaPut(meta.setClusterId(command.getClusterId())
                 .setHistoryId(command.getHistoryId())

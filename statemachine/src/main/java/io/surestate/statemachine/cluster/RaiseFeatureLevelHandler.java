@@ -1,5 +1,6 @@
 package io.surestate.statemachine.cluster;
 
+import io.surestate.api.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RaiseFeatureLevel;
@@ -23,6 +24,9 @@ public final class RaiseFeatureLevelHandler {
                 && !txn.hasLevel(FeatureLevels.USAGE_SUMS)
                 && meta.getHistoryDeletions() > 0) {
             raised.setHistoryMarks(HistoryHandler.firstMarks(txn));
+        }
+        if (command.getLevel() >= FeatureLevels.SLURM_EDITIONS) {
+            raised.getQueueSettingsBuilder().setSlurmEdition(SlurmEditions.of(meta));
         }
         txn.add(new Change.MetaPut(raised.build()));
         return Outcomes.meta(raised.build());

@@ -233,6 +233,9 @@ public final class FeatureLevels {
     /** The elements of an array differ in the last four digits of their numbers. */
     public static final int ELEMENT_NUMBERS = 11;
 
+    /** The queue settings have the edition of strict Slurm mode. */
+    public static final int SLURM_EDITIONS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

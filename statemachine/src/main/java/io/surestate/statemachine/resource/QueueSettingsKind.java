@@ -1,16 +1,20 @@
 package io.surestate.statemachine.resource;
 
 import io.surestate.api.Ranges;
+import io.surestate.api.SlurmEditions;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.QueueSettings;
+import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The starvation limit, the settings of fair share, strict Slurm mode and limits on external schedulers. Deleting the object restores their defaults. */
+/** The starvation limit, the settings of fair share, strict Slurm mode and limits on external schedulers. Deleting the object restores their defaults, but keeps the edition of strict mode. */
 public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> {
     private static final QueueSettings DEFAULTS = QueueSettings.newBuilder()
             .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -35,15 +39,32 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         if (requested.hasHalfLifeMillis()) {
             requireRange("halfLife", requested.getHalfLifeMillis());
         }
+        if (requested.hasSlurmEdition()) {
+            require(SlurmEditions.problem("slurmEdition", requested.getSlurmEdition()));
+        }
         return object(row(requested));
     }
 
     @Override
     public int levelOf(ClusterQueueSettings settings) {
+        if (settings.hasSlurmEdition()) {
+            return FeatureLevels.SLURM_EDITIONS;
+        }
         if (settings.getLimitExternalSchedulers()) {
             return FeatureLevels.EXTERNAL_LIMITS;
         }
         return settings.getUserFairShare() || settings.getStrictSlurm() ? FeatureLevels.JOB_CLASSES : level();
+    }
+
+    /** A file that names no edition keeps the present one. */
+    @Override
+    protected ClusterQueueSettings merge(
+            StateTransaction txn, Caller caller, Optional<ClusterQueueSettings> before, ClusterQueueSettings admitted) {
+        return before.filter(present -> present.hasSlurmEdition() && !admitted.hasSlurmEdition())
+                .map(present -> admitted.toBuilder()
+                        .setSlurmEdition(present.getSlurmEdition())
+                        .build())
+                .orElse(admitted);
     }
 
     private static void requireRange(String field, long millis) {
@@ -58,7 +79,11 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
 
     @Override
     void write(ClusterMeta.Builder meta, Collection<ClusterQueueSettings> objects) {
+        QueueSettings before = meta.getQueueSettings();
         meta.clearQueueSettings();
+        if (before.hasSlurmEdition()) {
+            meta.getQueueSettingsBuilder().setSlurmEdition(before.getSlurmEdition());
+        }
         objects.forEach(object -> meta.setQueueSettings(row(object)));
     }
 
@@ -69,6 +94,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         if (object.getStrictSlurm()) {
             row.setStrictSlurm(true);
+        }
+        if (object.hasSlurmEdition()) {
+            row.setSlurmEdition(object.getSlurmEdition());
         }
         return (object.getUserFairShare() ? row.setUserFairShare(true) : row)
                 .setStarvationLimitMillis(object.getStarvationLimitMillis())
@@ -84,6 +112,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         if (row.getStrictSlurm()) {
             object.setStrictSlurm(true);
+        }
+        if (row.hasSlurmEdition()) {
+            object.setSlurmEdition(row.getSlurmEdition());
         }
         return (row.getUserFairShare() ? object.setUserFairShare(true) : object)
                 .setName(SINGLETON)

@@ -15,6 +15,7 @@ import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.RestoreAssembly;
 import io.surestate.server.replication.disk.Directories;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
@@ -115,8 +116,17 @@ class ReleasedDataTest {
             for (String command : List.of("job events failed", "job get sweep", "reservation list", "rules list")) {
                 assertPrintsAsBefore(command);
             }
+            if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
+                assertEditionOfStrictModeIsKept(release == Release.V0_5_0 ? "ssctl " : "slurm ");
+            }
         }
         assertThat(faults).isEmpty();
+    }
+
+    private void assertEditionOfStrictModeIsKept(String version) {
+        assertThat(ssctl("slurm", "sinfo", "--version")).startsWith(version);
+        ssctl("cluster", "level", "--raise");
+        assertThat(ssctl("slurm", "sinfo", "--version")).startsWith(version);
     }
 
     @ParameterizedTest

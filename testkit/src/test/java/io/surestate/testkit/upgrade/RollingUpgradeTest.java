@@ -86,6 +86,9 @@ class RollingUpgradeTest {
                     if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
                         changeClassesAndMembers(layout, "c" + step);
                     }
+                    if (release.hasLevel(FeatureLevels.BULK_CHANGES)) {
+                        changeManyJobsAndQueueSettings(layout, "b" + step);
+                    }
                     Digests.awaitEqual(layout);
                 }
                 cluster.stopAgent(AGENT);
@@ -159,6 +162,16 @@ class RollingUpgradeTest {
         codes.put("job run --name NAME-more --qos NAME --hold -- true", 1);
         codes.put("job cancel NAME", 0);
         codes.put("job requeue NAME --finished", 0);
+        assertExitCodes(layout, name, codes);
+    }
+
+    private static void changeManyJobsAndQueueSettings(ClusterLayout layout, String name) {
+        Map<String, Integer> codes = new LinkedHashMap<>();
+        codes.put("job run --name NAME --array 1-5 --hold -- true", 0);
+        codes.put("slurm scancel NAME_1 NAME_2 NAME_4", 0);
+        codes.put("cluster queue --strict-slurm true", 0);
+        codes.put("cluster queue --slurm-edition 1", 1);
+        codes.put("delete queuesettings cluster", 0);
         assertExitCodes(layout, name, codes);
     }
 

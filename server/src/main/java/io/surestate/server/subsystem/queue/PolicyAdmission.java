@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.queue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
+import io.surestate.api.SlurmEditions;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AutoSizes;
 import io.surestate.api.v1.QueueSettings;
@@ -63,6 +64,9 @@ final class PolicyAdmission {
     static QueueSettings settings(QueueSettings requested) {
         setting("starvationLimit", requested.getStarvationLimitMillis());
         setting("halfLife", requested.getHalfLifeMillis());
+        if (requested.hasSlurmEdition()) {
+            Problems.range("slurmEdition", requested.getSlurmEdition(), SlurmEditions.FIRST, SlurmEditions.NEWEST);
+        }
         return requested.toBuilder()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .build();

@@ -84,7 +84,8 @@ public final class StepAccounting {
     /** Usage is measured by node, and Slurm's is by task. So a step without a script needs to be alone, with one task on each node. */
     private static boolean isWholeJob(StepRow row, List<StepRow> steps) {
         return row.isBatch()
-                || (steps.size() == 1
+                || (row.job().cluster().mode().fillsUsageFields()
+                        && steps.size() == 1
                         && row.step().getTasks() == row.job().nodeCount()
                         && row.step().getNodeCount() == row.job().nodeCount());
     }

@@ -145,6 +145,7 @@ final class DesiredTasks {
                         entry.job(),
                         task,
                         desired(entry, rankCache.group(entry, task.getGroup()), task, allocation)))
+                .map(task -> TaskEditions.forStart(rankCache.state().meta(), task))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task
                         : forStart(

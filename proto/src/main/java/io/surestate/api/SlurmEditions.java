@@ -1,0 +1,33 @@
+package io.surestate.api;
+
+import io.surestate.api.v1.ClusterMeta;
+import java.util.Optional;
+
+/** Numbers the editions of strict Slurm mode. What a released edition prints and does is frozen. */
+public final class SlurmEditions {
+    public static final int FIRST = 1;
+    public static final int SECOND = 2;
+    public static final int NEWEST = SECOND;
+
+    private static final int LEVEL_OF_SECOND = 11;
+
+    private SlurmEditions() {}
+
+    /** Returns the edition that the cluster stores, or below feature level 12 that of its level. */
+    public static int of(ClusterMeta meta) {
+        int stored = meta.getQueueSettings().getSlurmEdition();
+        return stored == 0 ? ofLevel(meta.getFeatureLevel()) : stored;
+    }
+
+    /** Returns the newest edition of a feature level. Apply calls this, so the result for a released level must not change. */
+    public static int ofLevel(int level) {
+        return level < LEVEL_OF_SECOND ? FIRST : SECOND;
+    }
+
+    /** Returns a message unless this version knows the edition. */
+    public static Optional<String> problem(String field, int edition) {
+        return edition >= FIRST && edition <= NEWEST
+                ? Optional.empty()
+                : Optional.of(Names.message(field, Integer.toString(edition), FIRST + " to " + NEWEST));
+    }
+}
