@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Runs the cases on an installation. The results and logs stay in {@code dist/target/behavior}. */
 final class Recorder {
     /** Each of these releases has a directory with the cases that it was the first to support. The oldest comes first. */
-    static final List<String> RELEASES = List.of("0.4.0", "0.5.0");
+    static final List<String> RELEASES = List.of("0.4.0", "0.5.0", "0.6.0");
 
     private static final Path SOURCE =
             Path.of(System.getProperty("surestate.source", "..")).toAbsolutePath();
@@ -25,12 +25,16 @@ final class Recorder {
 
     private Recorder() {}
 
-    static Recording ofThisBuild() throws IOException, InterruptedException {
-        return record("build", SOURCE.resolve("dist/target/surestate").toString(), RELEASES);
+    /** Runs the cases of a release on a cluster that this build has taken over from it. */
+    static Recording ofThisBuild(String previous) throws IOException, InterruptedException {
+        return record(
+                "build-from-" + previous,
+                SOURCE.resolve("dist/target/surestate").toString(),
+                previous);
     }
 
     static Recording ofRelease(String version) throws IOException, InterruptedException {
-        return record(version, installation(version), RELEASES.subList(0, RELEASES.indexOf(version) + 1));
+        return record(version, installation(version), version);
     }
 
     private static String installation(String version) throws IOException, InterruptedException {
@@ -43,7 +47,7 @@ final class Recorder {
         return directory;
     }
 
-    private static Recording record(String name, String installation, List<String> releases)
+    private static Recording record(String name, String installation, String previous)
             throws IOException, InterruptedException {
         Path results =
                 Files.createDirectories(SOURCE.resolve("dist/target/behavior").resolve(name));
@@ -51,8 +55,12 @@ final class Recorder {
             Files.delete(old);
         }
         List<String> command = new ArrayList<>(List.of(
-                CASES.resolve("record").toString(), results.toString(), installation, installation(RELEASES.get(0))));
-        for (String release : releases) {
+                CASES.resolve("record").toString(),
+                results.toString(),
+                installation,
+                installation(RELEASES.get(0)),
+                installation(previous)));
+        for (String release : RELEASES.subList(0, RELEASES.indexOf(previous) + 1)) {
             files(CASES.resolve(release)).forEach(file -> command.add(file.toString()));
         }
         Path log = results.resolve("record.log");

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedBehaviorIT {
     private static final Map<String, Recording> RELEASES = new HashMap<>();
 
-    private static Recording build;
+    /** These recordings of this build are by the release from which it took the cluster, and with it the edition of strict mode. */
+    private static final Map<String, Recording> UPGRADED = new HashMap<>();
 
     @BeforeAll
     static void runTheCases() throws IOException, InterruptedException {
@@ -32,16 +33,21 @@ class ReleasedBehaviorIT {
         for (String version : Recorder.RELEASES) {
             RELEASES.put(version, Recorder.ofRelease(version));
         }
-        build = Recorder.ofThisBuild();
+        for (String version : Recorder.RELEASES.subList(1, Recorder.RELEASES.size())) {
+            UPGRADED.put(version, Recorder.ofThisBuild(version));
+        }
+        // Version 0.4.0 has no strict mode and creates every cluster, so it needs no run of its own.
+        UPGRADED.put("0.4.0", UPGRADED.get("0.5.0"));
     }
 
     private static Corrections corrections() throws IOException {
         return Corrections.parse(Files.readAllLines(Recorder.CASES.resolve("corrections.txt")));
     }
 
-    @Test
-    void everyCaseSucceedsOrFailsAsItDeclares() {
-        assertThat(build.cases())
+    @ParameterizedTest
+    @FieldSource("io.surestate.dist.behavior.Recorder#RELEASES")
+    void everyCaseSucceedsOrFailsAsItDeclares(String version) {
+        assertThat(UPGRADED.get(version).cases())
                 .hasSizeGreaterThan(200)
                 .allSatisfy((name, outcome) -> assertThat(outcome.isAsDeclared())
                         .as("%s: %s", name, outcome)
@@ -52,7 +58,7 @@ class ReleasedBehaviorIT {
     @FieldSource("io.surestate.dist.behavior.Recorder#RELEASES")
     void everyDifferenceFromAReleaseIsACorrection(String version) throws IOException {
         List<String> problems =
-                corrections().problems(version, RELEASES.get(version).differences(build));
+                corrections().problems(version, RELEASES.get(version).differences(UPGRADED.get(version)));
 
         assertThat(problems)
                 .withFailMessage(
@@ -66,6 +72,24 @@ class ReleasedBehaviorIT {
         assertThat(corrections().entries())
                 .extracting(Corrections.Entry::release)
                 .isSubsetOf(Recorder.RELEASES);
+    }
+
+    @Test
+    void theCasesTellTheEditionsApart() {
+        assertThat(String.join("\n", UPGRADED.get("0.5.0").differences(UPGRADED.get("0.6.0"))))
+                .contains(
+                        "sinfo -V",
+                        "--tmp=900T",
+                        "gres/gpu:2",
+                        "scancel -s USR1",
+                        "AssocID",
+                        "None assigned",
+                        "sacct -nXPT",
+                        "${array}_2",
+                        "HetJobId",
+                        "MARK=caller",
+                        "Segmentation fault",
+                        "CANCELLED AT");
     }
 
     /** Version 0.5.0 takes the place of this build, and has a known break in each of these cases. */
