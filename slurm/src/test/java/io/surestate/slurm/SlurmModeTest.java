@@ -47,7 +47,7 @@ class SlurmModeTest {
         assertThat(SlurmMode.values()).hasSize(SlurmEditions.NEWEST + 1);
         Set<String> earlier = decisions(SlurmMode.DEFAULT);
         for (int edition = SlurmEditions.FIRST; edition <= SlurmEditions.NEWEST; edition++) {
-            Set<String> added = decisions(SlurmMode.values()[edition]);
+            Set<String> added = decisions(SlurmMode.valueOf("EDITION_" + edition));
             added.removeAll(earlier);
             Pattern.compile("(?m)^sub (\\w+) .*_since\\(" + edition + "\\)")
                     .matcher(perl)
