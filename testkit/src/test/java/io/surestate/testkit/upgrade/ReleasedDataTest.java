@@ -159,6 +159,8 @@ class ReleasedDataTest {
             Path agent = cluster.agentDirectory(AGENT);
             Files.writeString(agent.resolve("made-at"), agent.toString());
             fenceIfRebooted(api);
+            // The logs in the data grow older than an agent keeps them by default.
+            cluster.addAgentConfig(AGENT, "retention: {age: 3650d}");
             cluster.startAgent(AGENT, "0", "1Gi");
             await().atMost(SOON)
                     .ignoreExceptions()
