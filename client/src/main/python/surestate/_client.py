@@ -91,9 +91,25 @@ class Client:
         body = {key: value for key, value in given.items() if value is not None}
         return self._change(job, "update", body, request_id)
 
-    def requeue(self, job: str | Job, *, hold: bool = False, request_id: str = "") -> Job:
-        """Stops a running job and queues it again."""
-        return self._change(job, "requeue", {"hold": hold}, request_id)
+    def requeue(
+        self,
+        job: str | Job,
+        *,
+        hold: bool = False,
+        finished: bool = False,
+        from_step: int | None = None,
+        request_id: str = "",
+    ) -> Job:
+        """Stops a running job and queues it again; with `finished`, also one that has ended.
+
+        It resumes from the checkpoint `from_step`, which must still be kept, or with 0 from the beginning.
+        """
+        body: Json = {"hold": hold}
+        if finished:
+            body["includeFinished"] = True
+        if from_step is not None:
+            body["fromStep"] = from_step
+        return self._change(job, "requeue", body, request_id)
 
     def signal(self, job: str | Job, signal: str | int, *, target: str = "", request_id: str = "") -> Job:
         """Sends a signal to the job's running tasks. `target` may be "SCRIPT" or "ALL"."""

@@ -3,6 +3,7 @@ package io.surestate.cli.job;
 import io.surestate.api.EffectiveTime;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobGates;
+import io.surestate.api.KeptSteps;
 import io.surestate.api.Roles;
 import io.surestate.api.Words;
 import io.surestate.api.v1.GetJobResponse;
@@ -69,6 +70,7 @@ final class JobView {
                 .pair("Size:", size(reply))
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))
+                .pair("Kept steps:", KeptSteps.of(job, reply.getTasksList()).text())
                 .row("Age:", ages.since(job.getCreatedMillis()))
                 .pair("Ran for:", ages.between(status.getStartedMillis(), RoutingText.finishedMillis(job)))
                 .pair("Effective:", effective(reply, live));

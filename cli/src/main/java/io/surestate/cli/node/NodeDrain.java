@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Jobs with a checkpoint signal are asked to checkpoint; then each gang is stopped and restarted elsewhere without using up an attempt. "
-                    + "A gang that fits nowhere else keeps running until it does, or until the deadline, when it is stopped and requeued.",
+                    + "A gang that fits nowhere else keeps running until it does, or until the deadline, when it is stopped and requeued. A job with noRequeue is never moved, and fails at the deadline.",
             "",
             "Examples:",
             "  ssctl node drain node-17 --reason \"kernel upgrade\" --deadline 2h --wait",

@@ -43,6 +43,9 @@ public final class AutoSizer {
         if (!spec.getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             return Optional.of("another scheduler");
         }
+        if (spec.getNoRequeue()) {
+            return Optional.of("noRequeue");
+        }
         if (spec.getDeadlineMillis() != 0) {
             return Optional.of("a deadline");
         }

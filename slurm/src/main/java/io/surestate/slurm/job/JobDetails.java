@@ -117,7 +117,13 @@ public final class JobDetails {
                 row -> mode.showsJobAsSlurm() || row.shownState() == SlurmState.SPECIAL_EXIT
                         ? row.shownState()
                         : accounted.apply(row));
-        columns.add("Requeue", "", row -> flag(row, !BatchSupervisor.forbidsRequeue(row.group())));
+        columns.add(
+                "Requeue",
+                "",
+                row -> flag(
+                        row,
+                        !BatchSupervisor.forbidsRequeue(row.group())
+                                && !row.job().getSpec().getNoRequeue()));
         columns.add("BatchFlag", "", row -> flag(row, !BatchSupervisor.isAttached(row.group())));
         columns.add(
                 "StdIn",

@@ -236,6 +236,15 @@ public final class FeatureLevels {
     /** The queue settings have the edition of strict Slurm mode. */
     public static final int SLURM_EDITIONS = 12;
 
+    /** The exit of a program counts although its node was rebooted or lost before the task's final report. */
+    public static final int LATE_EXITS = 12;
+
+    /** A job can forbid a second start of its program. */
+    public static final int NO_REQUEUE = 12;
+
+    /** Tasks record the checkpoint steps that they keep, and a job can roll back to one. */
+    public static final int ROLLBACKS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

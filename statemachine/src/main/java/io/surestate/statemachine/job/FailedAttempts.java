@@ -58,7 +58,7 @@ final class FailedAttempts {
         RetryPolicy retry = job.getSpec().getRetry();
         RetryDecision decision = JobArrays.isSuperfluous(txn, job)
                 ? RetryDecision.ARRAY_HAS_SUCCEEDED
-                : RetryDecision.afterFailure(failure, retry, edit.status());
+                : RetryDecision.afterFailure(failure, retry, edit.status()).within(job.getSpec());
         edit.transition(decision.transition());
         if (decision.retries()) {
             long backoff =
@@ -86,7 +86,8 @@ final class FailedAttempts {
         edit.status().setNodeLosses(losses);
         edit.terminate(EndCode.END_CODE_NODE_FAILED);
         edit.event(JobEventKind.JOB_EVENT_KIND_NODE_LOST, task, task.getReason());
-        endWithoutBackoff(txn, edit, task, "lost", RetryDecision.afterNodeLosses(losses));
+        endWithoutBackoff(
+                txn, edit, task, "lost", RetryDecision.afterNodeLosses(losses).within(job.getSpec()));
     }
 
     static void prologFailed(StateTransaction txn, Job job, Task task) {
@@ -95,7 +96,12 @@ final class FailedAttempts {
         edit.status().setIgnoredFailures(ignored);
         edit.terminate(EndCode.END_CODE_PROLOG_FAILED);
         edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, task.getReason());
-        endWithoutBackoff(txn, edit, task, "did not start", RetryDecision.afterIgnoredFailures(ignored));
+        endWithoutBackoff(
+                txn,
+                edit,
+                task,
+                "did not start",
+                RetryDecision.afterIgnoredFailures(ignored).within(job.getSpec()));
     }
 
     /** Ends an attempt for which the node is to blame. */

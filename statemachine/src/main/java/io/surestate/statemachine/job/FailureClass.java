@@ -17,7 +17,11 @@ enum FailureClass {
     private static final int SIGNALLED = 128;
 
     static FailureClass of(RetryPolicy retry, Task failed) {
-        int code = failed.getSignal() != 0 ? SIGNALLED + failed.getSignal() : failed.getExitCode();
+        return of(retry, failed.getExitCode(), failed.getSignal());
+    }
+
+    static FailureClass of(RetryPolicy retry, int exitCode, int signal) {
+        int code = signal != 0 ? SIGNALLED + signal : exitCode;
         if (retry.getExitCodes().getFailJobList().contains(code)) {
             return FAILS_JOB;
         }

@@ -93,6 +93,7 @@ final class FinishedRequeue {
         txn.add(new Change.HistoryDeleted(List.of(), job.getSerializedSize()));
         JobEdit edit = new JobEdit(txn, job);
         edit.job().setGeneration(job.getGeneration() + 1);
+        CheckpointCommits.rebase(edit.status());
         edit.transition(JobTransition.REQUEUE_FINISHED)
                 .setDeferred(job.getSpec().getNotBeforeMillis() > txn.timestampMillis())
                 .clearStartedMillis()

@@ -5,6 +5,7 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
@@ -22,19 +23,22 @@ import io.surestate.statemachine.state.JobState;
 public final class Gang {
     private final GangEnd end = new GangEnd();
 
-    /** Handles a task that has just reached a terminal state. */
-    public void ended(StateTransaction txn, Task task) {
-        ended(txn, task, false);
+    /**
+     * Handles a task that has just reached a terminal state.
+     *
+     * @param denied whether the node's configuration does not permit the task
+     */
+    void ended(StateTransaction txn, Task task, boolean denied) {
+        ended(txn, task, denied, task.getState() == TaskState.TASK_STATE_LOST);
     }
 
-    /** @param denied whether the node's configuration does not permit the task */
-    void ended(StateTransaction txn, Task task, boolean denied) {
+    /** @param lost whether the gang must do without the task's place on its node */
+    private static void ended(StateTransaction txn, Task task, boolean denied, boolean lost) {
         JobEntry entry = entry(txn, task.getJobUid());
-        boolean lost = task.getState() == TaskState.TASK_STATE_LOST;
         if (entry.state() == JobState.RUNNING) {
             endedWhileRunning(txn, withStart(txn, entry, task), task, denied);
             if (lost && entry(txn, task.getJobUid()).state() == JobState.RUNNING) {
-                // An elastic gang goes on without the node.
+                // The gang goes on without the node, because it is elastic or the task had succeeded.
                 NodeWaits.end(txn, entry(txn, task.getJobUid()).job(), task.getNode());
             }
         } else if (lost && entry.state() == JobState.RESTARTING_IN_PLACE) {
@@ -42,6 +46,11 @@ public final class Gang {
         } else if (lost && entry.state() == JobState.RESTARTING) {
             SpareFailover.alsoLost(txn, task);
         }
+    }
+
+    /** Handles a task whose node is gone, also if its program had exited before. */
+    void endedWithNode(StateTransaction txn, Task task) {
+        ended(txn, task, false, true);
     }
 
     /** Records a start that came in the same command as a failure, after which the job no longer runs. */
@@ -71,7 +80,7 @@ public final class Gang {
         }
     }
 
-    private static boolean isLeader(JobEntry entry, Task task) {
+    static boolean isLeader(JobEntry entry, Task task) {
         return task.getIndex() == 0
                 && entry.group(task.getGroup()).orElseThrow().getLeader();
     }
@@ -92,7 +101,10 @@ public final class Gang {
         }
         if (entry.allFinal()) {
             PrologFailures.attemptEnded(txn, entry);
-            conclude(txn, entry(txn, uid));
+            if (!LateSuccess.concludes(txn, entry(txn, uid))) {
+                Rollbacks.attemptEnded(txn, entry(txn, uid));
+                conclude(txn, entry(txn, uid));
+            }
         } else if (txn.hasLevel(FeatureLevels.PROGRAM_TIME) && hasSucceeded(entry)) {
             complete(txn, entry(txn, uid).job(), "all tasks succeeded");
         }
@@ -151,11 +163,7 @@ public final class Gang {
 
     private static void preempt(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.transition(JobTransition.EVICT)
-                .setPreemptions(job.getStatus().getPreemptions() + 1)
-                .setPlannedStop(true)
-                .setNotBeforeMillis(0)
-                .setReason(Tasks.cut("preempted: " + reason));
+        evict(edit, "preempted: " + reason).setPreemptions(job.getStatus().getPreemptions() + 1);
         edit.terminate(EndCode.END_CODE_PREEMPTED);
         edit.event(JobEventKind.JOB_EVENT_KIND_PREEMPTED, Tasks.cut(reason));
         edit.commit();
@@ -165,15 +173,19 @@ public final class Gang {
     /** Stops a running gang for a planned migration. */
     static void move(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.transition(JobTransition.EVICT)
-                .setMoves(job.getStatus().getMoves() + 1)
-                .setPlannedStop(true)
-                .setNotBeforeMillis(0)
-                .setReason(Tasks.cut("moves: " + reason));
+        evict(edit, "moves: " + reason).setMoves(job.getStatus().getMoves() + 1);
         edit.terminate(EndCode.END_CODE_MOVED);
         edit.event(JobEventKind.JOB_EVENT_KIND_MOVED, Tasks.cut(reason));
         edit.commit();
         stop(txn, job.getUid(), "moves: " + reason);
+    }
+
+    private static JobStatus.Builder evict(JobEdit edit, String cause) {
+        RetryDecision decision = RetryDecision.RETRY.within(edit.job().getSpec());
+        return edit.transition(decision.retries() ? JobTransition.EVICT : JobTransition.GIVE_UP)
+                .setPlannedStop(true)
+                .setNotBeforeMillis(0)
+                .setReason(Tasks.cut(decision.reason(cause)));
     }
 
     static void stop(StateTransaction txn, String uid, String reason) {
@@ -190,16 +202,21 @@ public final class Gang {
             return;
         }
         JobEdit edit = new JobEdit(txn, job);
+        Checkpoint checkpoint = Checkpoint.newBuilder()
+                .setStep(step)
+                .setCommittedMillis(txn.timestampMillis())
+                .setAttempt(job.getStatus().getAttempt())
+                .build();
+        if (txn.hasLevel(FeatureLevels.ROLLBACKS)) {
+            CheckpointCommits.add(edit.status(), checkpoint);
+        }
         edit.status()
                 // A failure that is being handled came after the checkpoint.
                 .setFailuresSinceCheckpoint(
                         phase(entry) == JobPhase.JOB_PHASE_RUNNING
                                 ? 0
                                 : Math.min(1, job.getStatus().getFailuresSinceCheckpoint()))
-                .setCheckpoint(Checkpoint.newBuilder()
-                        .setStep(step)
-                        .setCommittedMillis(txn.timestampMillis())
-                        .setAttempt(job.getStatus().getAttempt()));
+                .setCheckpoint(checkpoint);
         edit.event(JobEventKind.JOB_EVENT_KIND_CHECKPOINT_COMMITTED, "step " + step);
         edit.commit();
     }

@@ -60,7 +60,8 @@ public final class GangEnd {
             if (task.getState() != TaskState.TASK_STATE_PENDING) {
                 txn.add(new Change.TaskArchived(task));
             }
-            txn.put(Tasks.pending(job.getUid(), task.getGroup(), task.getIndex(), attempt));
+            txn.put(LateSuccess.remember(
+                    txn, entry, task, Tasks.pending(job.getUid(), task.getGroup(), task.getIndex(), attempt)));
         }
         boolean nominatedSlots = !txn.state().nominatedFor(job.getUid()).isEmpty();
         if (!nominatedSlots) {
@@ -82,7 +83,9 @@ public final class GangEnd {
                                 + job.getStatus().getCheckpoint().getStep()
                         : job.getSpec().hasSavesState()
                                 ? "resumes from the state that it has saved"
-                                : "starts afresh, no checkpoint was committed");
+                                : job.getStatus().getCheckpointHistory().getGivenUpStep() > 0
+                                        ? "starts afresh"
+                                        : "starts afresh, no checkpoint was committed");
         edit.commit();
     }
 

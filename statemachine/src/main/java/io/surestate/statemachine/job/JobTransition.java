@@ -66,6 +66,9 @@ public enum JobTransition {
     END_FAILED(EnumSet.of(FAILING), FAILED),
     END_CANCELLED(EnumSet.of(CANCELLING), CANCELLED),
 
+    /** The programs of an interrupted attempt turn out to have succeeded. */
+    SUCCEED_LATE(EnumSet.of(PENDING, RESTARTING, FAILING), SUCCEEDED),
+
     // An array mirrors its elements, and a job that was sent to another region mirrors its copy there.
     MIRROR_PENDING(EnumSet.of(PENDING, RUNNING), PENDING),
     MIRROR_RUNNING(EnumSet.of(PENDING, RUNNING), RUNNING),

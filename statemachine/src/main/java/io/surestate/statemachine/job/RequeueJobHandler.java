@@ -23,6 +23,9 @@ public final class RequeueJobHandler {
         if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
         }
+        if (command.hasFromStep() && !txn.hasLevel(FeatureLevels.ROLLBACKS)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.ROLLBACKS);
+        }
         if (!command.hasFinished() || !txn.hasLevel(FeatureLevels.REQUEUE_FINISHED)) {
             return LiveJobs.change(
                     txn,
@@ -52,6 +55,9 @@ public final class RequeueJobHandler {
         if (job.getSpec().getGroupsList().stream().anyMatch(BatchSupervisor::forbidsRequeue)) {
             return Optional.of(LiveJobs.illegal(job, "a job that was submitted without --no-requeue"));
         }
+        if (job.getSpec().getNoRequeue()) {
+            return Optional.of(LiveJobs.illegal(job, "a job without noRequeue"));
+        }
         return job.getStatus().getRequeues() < JobLimits.REQUEUES_MAX
                 ? Optional.empty()
                 : Optional.of(LiveJobs.illegal(job, "fewer than " + JobLimits.REQUEUES_MAX + " requeues"));
@@ -63,10 +69,19 @@ public final class RequeueJobHandler {
     }
 
     private static Outcome requeueAll(StateTransaction txn, Job job, RequeueJob command) {
+        Optional<Outcome> badStep = command.hasFromStep()
+                ? Rollbacks.refusal(LiveJobs.entry(txn, job), command.getFromStep())
+                : Optional.empty();
+        if (badStep.isPresent()) {
+            return badStep.get();
+        }
         for (Job member : LiveJobs.members(txn, job)) {
             if (refusal(member).isEmpty()) {
                 requeue(txn, hold(txn, member, command));
             }
+        }
+        if (command.hasFromStep()) {
+            Rollbacks.request(txn, LiveJobs.entry(txn, job).job(), command.getFromStep());
         }
         return Outcomes.job(hold(txn, LiveJobs.entry(txn, job).job(), command));
     }

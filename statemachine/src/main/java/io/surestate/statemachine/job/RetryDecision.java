@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatusOrBuilder;
 import io.surestate.api.v1.RetryPolicy;
 
@@ -12,6 +13,7 @@ enum RetryDecision {
     NO_ATTEMPT_LEFT("no attempt is left"),
     TOO_MANY_IGNORED_FAILURES("too many failures that were ignored"),
     TOO_MANY_NODE_LOSSES("too many losses"),
+    NO_REQUEUE("noRequeue forbids another start"),
     ARRAY_HAS_SUCCEEDED("another element has succeeded");
 
     private final String text;
@@ -36,6 +38,11 @@ enum RetryDecision {
 
     static RetryDecision afterNodeLosses(int count) {
         return count <= JobLimits.NODE_LOSSES_MAX ? RETRY : TOO_MANY_NODE_LOSSES;
+    }
+
+    /** Turns a retry into a refusal if the job forbids a second start. Only a cluster at that feature level admits such a job. */
+    RetryDecision within(JobSpec spec) {
+        return retries() && spec.getNoRequeue() ? NO_REQUEUE : this;
     }
 
     boolean retries() {

@@ -31,6 +31,7 @@ public final class TaskReports {
             Optional<JobEntry> job = allocation.flatMap(alloc -> jobOf(txn, alloc));
             if (allocation.isEmpty()) {
                 stale.add(report.getAllocationId());
+                LateSuccess.reported(txn, node, report);
             } else if (job.isPresent()) {
                 startedBefore.putIfAbsent(job.get().job().getUid(), job.get().allStarted());
                 apply(txn, allocation.get(), report);
@@ -45,7 +46,7 @@ public final class TaskReports {
         return stale;
     }
 
-    /** Marks tasks lost and frees their allocations, without an agent's report. */
+    /** Marks tasks lost and frees their allocations, without an agent's report. One whose program is known to have exited keeps that result. */
     public void lose(StateTransaction txn, List<Allocation> allocations, String reason) {
         TreeMap<String, Boolean> startedBefore = new TreeMap<>();
         for (Allocation alloc : allocations) {
@@ -55,11 +56,22 @@ public final class TaskReports {
                 continue;
             }
             startedBefore.putIfAbsent(job.get().job().getUid(), job.get().allStarted());
-            Task.Builder lost =
-                    Tasks.move(taskOf(txn, alloc), TaskState.TASK_STATE_LOST).setReason(reason);
-            gang.ended(txn, Tasks.end(txn, lost, alloc));
+            Task task = taskOf(txn, alloc);
+            boolean exited =
+                    txn.hasLevel(FeatureLevels.LATE_EXITS) && task.getExitState() != TaskState.TASK_STATE_UNSPECIFIED;
+            Task.Builder ended = Tasks.move(task, exited ? task.getExitState() : TaskState.TASK_STATE_LOST);
+            gang.endedWithNode(
+                    txn, Tasks.end(txn, ended.setReason(exited ? "it had exited; " + reason : reason), alloc));
         }
         startedBefore.forEach((uid, started) -> gang.settle(txn, uid, started));
+    }
+
+    /** Returns SUCCEEDED or FAILED if the task has ended by itself, whether or not its node has released it, and else UNSPECIFIED. */
+    public static TaskState exitOf(TaskReport report) {
+        TaskState state = TaskTransitions.isFinal(report.getState()) ? report.getState() : report.getExitState();
+        return state == TaskState.TASK_STATE_SUCCEEDED || state == TaskState.TASK_STATE_FAILED
+                ? state
+                : TaskState.TASK_STATE_UNSPECIFIED;
     }
 
     /** Whether a process may be running: the allocation is a task's and BOUND or RELEASING. */
@@ -80,8 +92,14 @@ public final class TaskReports {
     private void apply(StateTransaction txn, Allocation allocation, TaskReport report) {
         Task before = taskOf(txn, allocation);
         Task.Builder after = before.toBuilder();
-        if (report.getCheckpointStep() > before.getCheckpointStep()) {
+        if (report.getCheckpointStep() > before.getCheckpointStep()
+                && !Rollbacks.isStale(jobOf(txn, allocation).orElseThrow().job(), report)) {
             after.setCheckpointStep(report.getCheckpointStep());
+        }
+        // An agent that has just started has neither, until it has listed the directory.
+        if (txn.hasLevel(FeatureLevels.ROLLBACKS)
+                && (report.getKeptStepsCount() > 0 || report.getCheckpointStep() > 0)) {
+            after.clearKeptSteps().addAllKeptSteps(report.getKeptStepsList());
         }
         boolean moves = TaskTransitions.reportable(report.getState())
                 && TaskTransitions.allowed(before.getState(), report.getState());
@@ -113,6 +131,9 @@ public final class TaskReports {
             }
             gang.ended(txn, ended, denied);
         } else if (isNewExit(txn, before, report)) {
+            if (txn.hasLevel(FeatureLevels.LATE_EXITS)) {
+                after.setExitCode(report.getExitCode()).setSignal(report.getSignal());
+            }
             exited(txn, txn.put(after.setExitState(report.getExitState())), allocation, report);
         } else if (!after.build().equals(before)) {
             txn.put(after);

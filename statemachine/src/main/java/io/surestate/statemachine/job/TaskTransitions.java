@@ -15,7 +15,7 @@ import io.surestate.api.v1.TaskState;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The state transition table of a task attempt. Transitions only go forward; terminal states are final. */
+/** The state transition table of a task attempt. Transitions only go forward; terminal states are final. Only {@link LateSuccess} makes an exception. */
 public final class TaskTransitions {
     private TaskTransitions() {}
 

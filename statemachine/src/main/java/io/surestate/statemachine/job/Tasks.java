@@ -45,6 +45,7 @@ public final class Tasks {
     public static void allocate(StateTransaction txn, Task task, Allocation allocation) {
         txn.put(move(task, TaskState.TASK_STATE_ALLOCATED)
                 .clearReason()
+                .clearEarlierRun()
                 .setNode(allocation.getNode())
                 .setAllocationId(allocation.getId()));
     }

@@ -33,13 +33,17 @@ public final class UpdateJobHandler {
     }
 
     static Job setHeld(StateTransaction txn, Job job, boolean held) {
+        return setHeld(txn, job, held, "");
+    }
+
+    static Job setHeld(StateTransaction txn, Job job, boolean held, String why) {
         if (job.getSpec().getHeld() == held) {
             return job;
         }
         JobEdit edit = new JobEdit(txn, held ? withoutNomination(txn, job) : job);
         edit.job().setGeneration(job.getGeneration() + 1).getSpecBuilder().setHeld(held);
         edit.status().clearSpecialExit();
-        edit.event(held ? JobEventKind.JOB_EVENT_KIND_HELD : JobEventKind.JOB_EVENT_KIND_RELEASED, "");
+        edit.event(held ? JobEventKind.JOB_EVENT_KIND_HELD : JobEventKind.JOB_EVENT_KIND_RELEASED, why);
         return edit.commit();
     }
 

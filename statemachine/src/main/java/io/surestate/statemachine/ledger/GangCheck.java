@@ -52,7 +52,10 @@ final class GangCheck {
 
     /** As {@link #check}, for a plan that moves a running job. */
     void checkMove(Job job, HeldGang gang, String scheduler, Caller caller) {
-        var unused = check(job, gang, scheduler, caller, JobTransition.EVICT.isAllowedFor(job) ? "" : "RUNNING");
+        boolean asSeen = check(job, gang, scheduler, caller, JobTransition.EVICT.isAllowedFor(job) ? "" : "RUNNING");
+        if (asSeen && job.getSpec().getNoRequeue()) {
+            conflicts.add(ConflictKind.CONFLICT_KIND_JOB, "job", job.getUid(), "one without noRequeue");
+        }
     }
 
     /**

@@ -7,6 +7,8 @@ import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.TaskReport;
+import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RegisterNode;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -21,6 +23,9 @@ import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Registers an agent. The node gets a new epoch, which fences the previous agent's reports. A new boot id proves all
@@ -35,7 +40,48 @@ public final class RegisterNodeHandler {
 
     public Outcome decide(StateTransaction txn, RegisterNode command) {
         Hello hello = command.getHello();
-        return refusal(txn, hello).orElseGet(() -> register(txn, hello));
+        return refusal(txn, hello)
+                .or(() -> awaitLease(txn, hello))
+                .or(() -> NodeCheck.tooMany(txn, hello.getNodeName()))
+                .orElseGet(() -> register(txn, hello));
+    }
+
+    /** Records the exits that a refused boot knows, since the loss of the node would restart their jobs. That frees nothing. */
+    private Optional<Outcome> awaitLease(StateTransaction txn, Hello hello) {
+        Optional<Outcome> refusal = bootNotOver(txn, hello);
+        if (refusal.isPresent()) {
+            reports.apply(
+                    txn,
+                    hello.getNodeName(),
+                    exits(txn, hello).stream()
+                            .map(report -> report.toBuilder()
+                                    .setState(TaskState.TASK_STATE_RUNNING)
+                                    .setExitState(TaskReports.exitOf(report))
+                                    .build())
+                            .toList());
+        }
+        return refusal;
+    }
+
+    private static List<TaskReport> exits(StateTransaction txn, Hello hello) {
+        return txn.hasLevel(FeatureLevels.LATE_EXITS)
+                ? hello.getInventoryList().stream()
+                        .filter(report -> TaskReports.exitOf(report) != TaskState.TASK_STATE_UNSPECIFIED)
+                        .toList()
+                : List.of();
+    }
+
+    /** Ends the tasks of the previous boot. One that had exited keeps its result, and its allocation until its epilog has run. */
+    private void endBoot(StateTransaction txn, Hello hello) {
+        List<TaskReport> exits = exits(txn, hello);
+        reports.apply(txn, hello.getNodeName(), exits);
+        Set<String> exited =
+                exits.stream().map(TaskReport::getAllocationId).collect(Collectors.toCollection(TreeSet::new));
+        List<Allocation> dead = txn.state().node(hello.getNodeName()).orElseThrow().allocations().stream()
+                .filter(TaskReports::mayRun)
+                .filter(allocation -> allocation.getPooledCount() == 0 && !exited.contains(allocation.getId()))
+                .toList();
+        reports.lose(txn, dead, "node " + hello.getNodeName() + " booted");
     }
 
     private static Optional<Outcome> refusal(StateTransaction txn, Hello hello) {
@@ -50,10 +96,7 @@ public final class RegisterNodeHandler {
         }
         Optional<Outcome> shape = NodeSpecs.problem(hello.getSpec())
                 .map(message -> Outcomes.rejected(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, message));
-        return shape.or(() -> conflict(txn, hello))
-                .or(() -> epochTaken(txn, hello))
-                .or(() -> bootNotOver(txn, hello))
-                .or(() -> NodeCheck.tooMany(txn, hello.getNodeName()));
+        return shape.or(() -> conflict(txn, hello)).or(() -> epochTaken(txn, hello));
     }
 
     private static Optional<Outcome> conflict(StateTransaction txn, Hello hello) {
@@ -122,11 +165,7 @@ public final class RegisterNodeHandler {
         NodeWaits.end(txn, hello.getNodeName());
         Optional<NodeEntry> before = txn.state().node(hello.getNodeName());
         if (before.isPresent() && !before.get().node().getStatus().getBootId().equals(hello.getBootId())) {
-            List<Allocation> dead = before.get().allocations().stream()
-                    .filter(TaskReports::mayRun)
-                    .filter(allocation -> allocation.getPooledCount() == 0)
-                    .toList();
-            reports.lose(txn, dead, "node " + hello.getNodeName() + " booted");
+            endBoot(txn, hello);
         }
         Node.Builder heard = Node.newBuilder()
                 .setName(hello.getNodeName())

@@ -2,8 +2,10 @@ package io.surestate.statemachine.region;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.JobGates;
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.DispatchReport;
 import io.surestate.api.v1.DispatchState;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -54,6 +56,16 @@ public final class ReportDispatchesHandler {
         JobEdit edit = new JobEdit(txn, job);
         String region = job.getStatus().getRouting().getRegion();
         boolean cancelling = job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING;
+        boolean fenced = report.getState() == DispatchState.DISPATCH_STATE_RETURNED && historyId.isEmpty();
+        if (fenced && !cancelling && job.getSpec().getNoRequeue()) {
+            edit.status()
+                    .setReason(Tasks.cut("it may have run in region " + region
+                            + ", and noRequeue forbids another start: " + report.getReason()));
+            edit.terminate(Terminations.of(EndCode.END_CODE_NODE_FAILED));
+            edit.commit();
+            finish(txn, job, JobTransition.MIRROR_FAILED);
+            return;
+        }
         if (report.getState() == DispatchState.DISPATCH_STATE_RETURNED) {
             String reason = Tasks.cut("back from region " + region + ": " + report.getReason());
             edit.job().setGeneration(job.getGeneration() + 1);

@@ -62,6 +62,7 @@ final class ServiceAdmission {
             throw new InvalidResourceException(
                     "template.ports: none (expected: the name of a port that takes requests, such as [http])");
         }
+        unsupported("noRequeue", template.getNoRequeue(), "a service replaces its replicas");
         unsupported("array", template.hasArray(), "replicas sets the number of copies");
         unsupported("dependencies", template.hasDependencies(), "a replica starts whenever it is needed");
         unsupported("held", template.getHeld(), "scale to 0 replicas instead");

@@ -5,6 +5,7 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.Envelope;
 import io.surestate.statemachine.CommittedEntry;
@@ -31,8 +32,33 @@ record ScriptedLog(TestCluster cluster) {
                 log.requeueFinished(TaskState.TASK_STATE_SUCCEEDED);
                 log.requeueFinished(TaskState.TASK_STATE_FAILED);
             }
+            if (level >= FeatureLevels.LATE_EXITS) {
+                log.succeedWhileEvicted(false);
+                log.succeedWhileEvicted(true);
+                log.succeedOnLostNode();
+            }
             return cluster.log();
         }
+    }
+
+    private void succeedWhileEvicted(boolean noRequeue) {
+        String uid = cluster.start(
+                        "evicted",
+                        Commands.gang(1, 500, 100).setNoRequeue(noRequeue).build())
+                .getUid();
+        String node = cluster.task(uid, 0).getNode();
+        cluster.run(Commands.drain(node, 1));
+        cluster.advance(1);
+        cluster.run(Commands.tick());
+        cluster.reportAll(uid, TaskState.TASK_STATE_SUCCEEDED);
+        cluster.run(Commands.uncordon(node, true));
+    }
+
+    private void succeedOnLostNode() {
+        Task task = cluster.task(cluster.start("lost", Commands.checkpointed(1)).getUid(), 0);
+        TaskReport.Builder report = cluster.reportOf(task).setState(TaskState.TASK_STATE_SUCCEEDED);
+        cluster.loseNode(task.getNode());
+        cluster.run(Commands.register(Commands.hello(task.getNode()).addInventory(report)));
     }
 
     /** The budget has a watt for each node and for one allocation, so the second job has to wait for the end of its victim. */

@@ -2,6 +2,7 @@ package io.surestate.testkit.check;
 
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -63,6 +64,11 @@ public final class AppliedHistory {
     }
 
     private Optional<String> learn(Change change) {
+        if (change instanceof Change.JobEventAppended line
+                && line.event().getKind() == JobEventKind.JOB_EVENT_KIND_ROLLED_BACK) {
+            // The step may go back only with this event, which precedes the change of the job.
+            steps.remove(line.event().getJobUid());
+        }
         if (change instanceof Change.JobPut put) {
             return learn(put.job());
         }

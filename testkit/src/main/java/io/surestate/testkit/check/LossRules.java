@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The work of a job in the statement of losses is its productive time in {@code ssctl job get}, while it runs and afterwards. A
+ * The work of a job in the statement of losses is its productive time in {@code ssctl job get}, while it runs and afterwards, plus what rollbacks gave up of earlier runs. A
  * moment at which it had a task on a lost node remains a wait for that node, however the run ends. Not thread-safe.
  */
 public final class LossRules {
@@ -118,7 +118,7 @@ public final class LossRules {
         long work = work(causes, status.getStartedMillis());
         long productive =
                 EffectiveTime.of(status, nowMillis(), silentSinceMillis).productiveMillis();
-        if (work != productive) {
+        if (work != productive + status.getCheckpointHistory().getGivenUpMillis()) {
             return Optional.of("job " + job.getName() + " has " + work + " ms of work in " + causes + ", but "
                     + productive + " ms were productive at " + nowMillis() + ": " + status);
         }

@@ -4,8 +4,10 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.api.v1.DesiredTask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The tasks of one boot of a machine; reports each start and each end in the moment in which it happens. Not thread-safe.
@@ -14,6 +16,7 @@ final class SimDriver implements TaskDriver {
     private final SimulatedDriver tasks;
     private final Seen seen;
     private final TreeSet<String> running = new TreeSet<>();
+    private final List<KnownTask> recovered = new ArrayList<>();
 
     /** Who hears of it. */
     interface Seen {
@@ -52,6 +55,7 @@ final class SimDriver implements TaskDriver {
     @Override
     public void forget(String allocationId) {
         tasks.forget(allocationId);
+        recovered.removeIf(task -> task.allocationId().equals(allocationId));
     }
 
     @Override
@@ -69,7 +73,14 @@ final class SimDriver implements TaskDriver {
 
     @Override
     public List<KnownTask> tasks() {
-        return tasks.tasks();
+        return recovered.isEmpty()
+                ? tasks.tasks()
+                : Stream.concat(recovered.stream(), tasks.tasks().stream()).toList();
+    }
+
+    /** Takes over the tasks that had ended by themselves in an earlier boot. */
+    void recover(List<KnownTask> exited) {
+        recovered.addAll(exited);
     }
 
     /** The machine is off. */

@@ -33,5 +33,7 @@ public enum SimFeature {
     /** Limits apply to external schedulers most of the time, and a quota and a reservation keep changing. */
     EXTERNAL_LIMITS,
     /** Jobs are admitted to classes with fixed limits, name several partitions, and take whole nodes. */
-    CLASS_LIMITS
+    CLASS_LIMITS,
+    /** Some jobs forbid a second start, others roll back to earlier checkpoints, and the exits of tasks outlast a reboot. */
+    RERUNS
 }

@@ -4,6 +4,7 @@ import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -14,6 +15,7 @@ import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.TaskGroup;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /** Jobs that fit into every simulated cluster and whose end is known beforehand. */
 final class SimJobs {
@@ -108,6 +110,14 @@ final class SimJobs {
 
     /** Attempts that a node loss ended also count towards the failing ones, so that less may fail than the job's script says. */
     static boolean mayEnd(Job job, JobPhase phase) {
+        boolean interrupted = Set.of(EndCode.END_CODE_NODE_FAILED, EndCode.END_CODE_PREEMPTED, EndCode.END_CODE_MOVED)
+                .contains(job.getStatus().getTermination().getCode());
+        // Each element of an array is checked by itself.
+        if (job.getSpec().getNoRequeue()
+                && phase == JobPhase.JOB_PHASE_FAILED
+                && (interrupted || job.getStatus().hasArray())) {
+            return true;
+        }
         return phase == end(job) || (failingAttempts(job) > 0 && phase == JobPhase.JOB_PHASE_SUCCEEDED);
     }
 

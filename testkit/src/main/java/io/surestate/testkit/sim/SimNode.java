@@ -36,6 +36,7 @@ final class SimNode {
     private final SimAttachments attachments;
     private Optional<Boot> boot = Optional.empty();
     private Optional<SimAgent> agent = Optional.empty();
+    private List<KnownTask> exited = List.of();
     private int boots;
     private int agents;
     private boolean asleep;
@@ -141,6 +142,8 @@ final class SimNode {
                 world.tasks().ended(allocationId);
             }
         });
+        driver.recover(exited);
+        exited.forEach(task -> world.events().count("exit-outlasts-reboot"));
         boot = Optional.of(new Boot(boots, world.events().nowMillis(), driver, new SimWatchdog(this, boots)));
         startAgent();
     }
@@ -149,6 +152,10 @@ final class SimNode {
     void powerOff() {
         world.events().note("power-off " + machine);
         killAgent();
+        if (world.settings().has(SimFeature.RERUNS)) {
+            boot.ifPresent(now -> exited =
+                    now.driver.tasks().stream().filter(KnownTask::endedItself).toList());
+        }
         boot.ifPresent(now -> now.driver.endAll());
         boot = Optional.empty();
         asleep = false;

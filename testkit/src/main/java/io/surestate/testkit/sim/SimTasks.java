@@ -8,6 +8,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.ServerMessage;
+import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.state.Change;
 import io.surestate.testkit.check.TaskRuns;
@@ -53,6 +54,9 @@ final class SimTasks {
     }
 
     private void follow(Job job) {
+        if (job.getSpec().getNoRequeue() && job.getStatus().getNodeLosses() > 0) {
+            world.events().count("no-requeue-lost");
+        }
         if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING) {
             runs.restarts(job.getUid(), job.getStatus().getAttempt());
         } else if (job.getStatus().hasRestart()) {
@@ -105,6 +109,12 @@ final class SimTasks {
                         node.leaseOverMillis() < 0,
                         "started " + node.leaseOverMillis() + " ms after the end of the lease: "
                                 + task.getAllocation().getId() + " on " + node.machine());
+        TaskRef ref = task.getAllocation().getTask();
+        Job job = world.invariants().history().submitted().getOrDefault(ref.getJobUid(), Job.getDefaultInstance());
+        world.invariants()
+                .expect(
+                        !job.getSpec().getNoRequeue() || ref.getAttempt() == 1,
+                        "job " + job.getName() + " has noRequeue, and started again");
         expectNone(runs.started(new TaskRuns.Run(node.machine(), task.getAllocation()), task.getResumeStep()));
     }
 

@@ -104,6 +104,9 @@ public final class Simulation {
         if (settings.has(SimFeature.ELEMENT_CHANGES)) {
             new SimElementChanges(world).begin();
         }
+        if (settings.has(SimFeature.RERUNS)) {
+            new SimReruns(world).begin();
+        }
         if (settings.has(SimFeature.STALLS)) {
             new SimStalls(world).begin();
         }

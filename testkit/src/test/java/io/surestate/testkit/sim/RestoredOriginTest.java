@@ -38,8 +38,15 @@ class RestoredOriginTest {
                         .setPrice("1")
                         .setBitsPerSecond(1));
         origin.apply(Envelope.newBuilder().setPutResources(regions));
-        Job.Builder job = Job.newBuilder().setName("j").setTenant("default");
-        job.getSpecBuilder().setScheduler(Names.SCHEDULER_DEFAULT).addRegions("any");
+        send("j", false);
+    }
+
+    private void send(String name, boolean noRequeue) {
+        Job.Builder job = Job.newBuilder().setName(name).setTenant("default");
+        job.getSpecBuilder()
+                .setScheduler(Names.SCHEDULER_DEFAULT)
+                .addRegions("any")
+                .setNoRequeue(noRequeue);
         job.getSpecBuilder()
                 .addGroupsBuilder()
                 .setName("main")
@@ -62,7 +69,11 @@ class RestoredOriginTest {
     }
 
     private void comesBack() {
-        ReportDispatches.Builder report = ReportDispatches.newBuilder().setHistoryId("h");
+        comesBack("h");
+    }
+
+    private void comesBack(String historyId) {
+        ReportDispatches.Builder report = ReportDispatches.newBuilder().setHistoryId(historyId);
         report.addEntriesBuilder()
                 .setJobUid(uid)
                 .getReportBuilder()
@@ -110,5 +121,17 @@ class RestoredOriginTest {
 
         assertThat(job().getSpec().getHeld()).isTrue();
         assertThat(RouteJobHandler.isRoutable(job())).isFalse();
+    }
+
+    @Test
+    void aJobWithNoRequeueSurvivesARefusalButNoFence() {
+        send("refused", true);
+        comesBack();
+        assertThat(RouteJobHandler.isRoutable(job())).isTrue();
+        send("fenced", true);
+        List<JobPhase> phases = new ArrayList<>();
+        origin.onJobChange(job -> phases.add(job.getStatus().getPhase()));
+        comesBack("");
+        assertThat(phases).endsWith(JobPhase.JOB_PHASE_FAILED);
     }
 }

@@ -52,6 +52,18 @@ class SwarmTest {
     }
 
     @Test
+    @Tag("simulation")
+    void jobsRollBackOrNeverStartTwice() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, 20)
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(SimFeature.RERUNS, SimFeature.ARRAYS, SimFeature.ELASTIC_GANGS, SimFeature.HOOKS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+        assertThat(seen).contains("rollback", "rollback-refused", "no-requeue-lost", "exit-outlasts-reboot");
+    }
+
+    @Test
     void nobodyHoldsMoreThanItsLimitsAndEveryAcceptedJobStarts() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, Integer.getInteger("limitSeeds", 4))

@@ -17,6 +17,7 @@ import io.surestate.command.job.JobLookup;
 import io.surestate.command.job.Requeues;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  ssctl job requeue train",
             "  ssctl job requeue train --hold",
+            "  ssctl job requeue train --from-step 200 --finished",
             "  ssctl job requeue 'sweep_[3,17]' --finished"
         })
 public final class JobRequeue extends ClusterCommand {
@@ -50,6 +52,12 @@ public final class JobRequeue extends ClusterCommand {
             description = "Also queue a job again that has finished, or the finished elements of an array.")
     private boolean finished;
 
+    @Option(
+            names = "--from-step",
+            paramLabel = "STEP",
+            description = "Resume from this checkpoint step, which must still be kept; 0 = from the beginning.")
+    private Optional<Long> fromStep = Optional.empty();
+
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -66,7 +74,12 @@ public final class JobRequeue extends ClusterCommand {
             ClusterLevel.of(session.status().getMeta())
                     .require(FeatureLevels.REQUEUE_FINISHED, "to requeue a job that has finished");
         }
-        if (finished && ids.size() == 1 && mutation.requestId().isEmpty()) {
+        RequeueJobRequest.Builder request =
+                RequeueJobRequest.newBuilder().setHold(hold).setIncludeFinished(finished);
+        if (fromStep.isPresent()) {
+            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.ROLLBACKS, "for --from-step");
+            request.setFromStep(fromStep.get());
+        } else if (finished && ids.size() == 1 && mutation.requestId().isEmpty()) {
             ids = jobs.find(session.tenant(), job)
                     .map(GetJobResponse::getJob)
                     .filter(found -> found.getStatus().hasArray() && job.indexOf('_') < 0)
@@ -74,11 +87,11 @@ public final class JobRequeue extends ClusterCommand {
                     .orElse(ids);
         }
         JobChangeLoop.run(context, ids, id -> {
-            UpdateJobResponse reply = requeues.send(
-                    RequeueJobRequest.newBuilder().setJob(id).setHold(hold).setIncludeFinished(finished),
-                    session.tenant(),
-                    mutation.requestId());
-            context.out().println(describe(reply.getJob()));
+            UpdateJobResponse reply = requeues.send(request.clone().setJob(id), session.tenant(), mutation.requestId());
+            context.out()
+                    .println(describe(reply.getJob())
+                            + fromStep.map(step -> "; it resumes from step " + step)
+                                    .orElse(""));
             return reply;
         });
         return ExitCode.DONE;

@@ -1,6 +1,7 @@
 package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.FileStatus;
@@ -102,7 +103,16 @@ record JobFiles(
         if (jobs.isEmpty()) {
             throw CliException.usage(source + ": no Kubernetes Job (expected: apiVersion: batch/v1 and kind: Job)");
         }
-        return jobs.stream().map(this::withOptions).toList();
+        List<Submission> submissions = jobs.stream().map(this::withOptions).toList();
+        for (Submission each : submissions) {
+            JobSpec spec = each.job().getSpec();
+            if (spec.getRetry().getMaxAttempts() == 1 && !spec.getNoRequeue()) {
+                submitter.warn(
+                        each.job().getName()
+                                + ": backoffLimit: 0 does not count lost nodes, preemptions and drains, after which the job starts again; --no-requeue forbids that");
+            }
+        }
+        return submissions;
     }
 
     private Submission withOptions(Job read) {

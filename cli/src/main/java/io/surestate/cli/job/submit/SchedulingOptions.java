@@ -98,6 +98,11 @@ public final class SchedulingOptions {
             description = "Run one copy per index, such as 0-99, or 0-99%%5 for five at a time.")
     private Optional<String> array = Optional.empty();
 
+    @Option(
+            names = "--no-requeue",
+            description = "Never start the program twice: fail the job if it loses a node or is preempted.")
+    private Optional<Boolean> noRequeue = Optional.empty();
+
     @Option(names = "--hold", description = "Keep the job pending until ssctl job release.")
     private Optional<Boolean> hold = Optional.empty();
 
@@ -175,6 +180,7 @@ public final class SchedulingOptions {
         array.ifPresent(text -> spec.setArray(Values.array("--array", text)));
         type.ifPresent(text -> spec.setType(Values.jobType("--type", text)).clearClassification());
         hold.ifPresent(spec::setHeld);
+        noRequeue.ifPresent(spec::setNoRequeue);
         trusted.ifPresent(spec::setTrusted);
         priority.ifPresent(spec::setPriority);
         jobClass.ifPresent(spec::setJobClass);

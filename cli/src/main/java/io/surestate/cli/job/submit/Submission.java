@@ -21,6 +21,7 @@ import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.SizeReports;
 import io.surestate.command.input.OutputPaths;
@@ -75,6 +76,13 @@ record Submission(Job job, boolean defaultMemory) {
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.SAVED_STATE) {
             throw CliException.refused("savesState, stall.pattern: set (expected: a cluster at feature level "
                     + FeatureLevels.SAVED_STATE + ")");
+        }
+        if (job.getSpec().getNoRequeue()) {
+            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.NO_REQUEUE, "for noRequeue");
+        }
+        if (job.getSpec().getCheckpoint().getRollBackAfter() != 0) {
+            ClusterLevel.of(session.status().getMeta())
+                    .require(FeatureLevels.ROLLBACKS, "for checkpoint.rollBackAfter");
         }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);

@@ -147,4 +147,14 @@ class KubernetesSubmitTest {
                 .contains("apply to no other file");
         assertThat(cluster.submitted).isEmpty();
     }
+
+    @Test
+    void warnsThatABackoffLimitOfZeroAllowsASecondStart() throws IOException {
+        String job = JOB.formatted("once", "");
+        CommandRun run = submit(write("once.yaml", job + "  backoffLimit: 0\n"), "--no-image");
+        assertThat(run.out()).isEqualTo("once submitted\n");
+        assertThat(run.err()).contains("backoffLimit: 0", "--no-requeue");
+        assertThat(cluster.submitted.get(0).getJob().getSpec().getNoRequeue()).isFalse();
+        assertThat(submit(write("often.yaml", job), "--no-image").err()).doesNotContain("backoffLimit");
+    }
 }

@@ -170,6 +170,12 @@ final class BatchAdmission {
 
     /** 0 = any. */
     static int levelFor(JobSpec spec) {
+        if (spec.getNoRequeue()) {
+            return FeatureLevels.NO_REQUEUE;
+        }
+        if (spec.getCheckpoint().getRollBackAfter() != 0) {
+            return FeatureLevels.ROLLBACKS;
+        }
         if (spec.getNotifyList().stream().anyMatch(call -> call.getEventsList().contains(NotifyOn.NOTIFY_ON_IDLE))) {
             return FeatureLevels.IDLE_NOTIFICATIONS;
         }

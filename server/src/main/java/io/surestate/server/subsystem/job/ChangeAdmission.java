@@ -90,6 +90,10 @@ final class ChangeAdmission {
 
     static Command requeue(RequeueJobRequest request, RequeueAdmission finished) {
         Authorizer.requireJobOfToken(request.getJob());
+        if (request.getFromStep() < 0) {
+            throw Problems.invalid(
+                    "fromStep: " + request.getFromStep() + " (expected: a checkpoint step, or 0 for the beginning)");
+        }
         if (request.getSpecialExit() && !request.getHold()) {
             throw Problems.invalid("specialExit: true (expected: only with hold)");
         }
@@ -99,6 +103,9 @@ final class ChangeAdmission {
                     .setJob(target.job())
                     .setHold(request.getHold())
                     .setSpecialExit(request.getSpecialExit());
+            if (request.hasFromStep()) {
+                command.setFromStep(request.getFromStep());
+            }
             if (request.getIncludeFinished() && target.refusal().isEmpty()) {
                 finished.admit(view, target).ifPresent(command::setFinished);
             }
@@ -136,6 +143,9 @@ final class ChangeAdmission {
     static Optional<Refused> belowLevel(StateView view, Envelope.Builder command) {
         if (command.getAmendJob().hasChanges()) {
             return Problems.belowLevel(view, FeatureLevels.ELEMENT_CHANGES);
+        }
+        if (command.getRequeueJob().hasFromStep()) {
+            return Problems.belowLevel(view, FeatureLevels.ROLLBACKS);
         }
         if (command.getRequeueJob().hasFinished() || command.getRequeueJob().getSpecialExit()) {
             return Problems.belowLevel(view, FeatureLevels.REQUEUE_FINISHED);

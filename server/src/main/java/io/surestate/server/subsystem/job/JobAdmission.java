@@ -50,6 +50,7 @@ public final class JobAdmission {
                 .setSpec(spec(request.getSpec()))
                 .build();
         BatchAdmission.check(job);
+        RestartAdmission.check(job.getSpec());
         return job;
     }
 

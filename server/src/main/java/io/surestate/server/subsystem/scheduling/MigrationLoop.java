@@ -176,6 +176,9 @@ public final class MigrationLoop implements Controller {
         if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING) {
             return Optional.of("it is being stopped");
         }
+        if (job.getSpec().getNoRequeue()) {
+            return Optional.of("it has noRequeue, so it runs to its end");
+        }
         if (!job.getSpec().getScheduler().equals(SchedulingLoop.SCHEDULER)) {
             return Optional.of("its scheduler, " + job.getSpec().getScheduler() + ", moves it");
         }

@@ -10,7 +10,8 @@ import java.util.Map;
 /** Moves the kind of a job event into its message for Java clients up to 0.3.0, whose ssctl fails on a kind that it does not know. */
 final class LegacyEventKinds {
     /** The kinds that 0.3.0 lacks, with their names. */
-    static final Map<JobEventKind, String> NEWER = Map.of(JobEventKind.JOB_EVENT_KIND_STALLED, "STALLED");
+    static final Map<JobEventKind, String> NEWER = Map.of(
+            JobEventKind.JOB_EVENT_KIND_STALLED, "STALLED", JobEventKind.JOB_EVENT_KIND_ROLLED_BACK, "ROLLED_BACK");
 
     private LegacyEventKinds() {}
 

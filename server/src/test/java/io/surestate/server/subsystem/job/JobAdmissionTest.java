@@ -406,4 +406,28 @@ class JobAdmissionTest {
         IntStream.range(0, 3).forEach(i -> many.addDevices(gpu(JobLimits.DEVICES_PER_TASK_MAX)));
         expectInvalid(group(group -> group.setResources(many)), "groups.g.resources.devices in all");
     }
+
+    @Test
+    void refusesRulesForRestartsThatContradictEachOther() {
+        Consumer<JobSpec.Builder> once = spec -> spec.setNoRequeue(true).clearRetry();
+        admit(spec(once));
+        Stream.<Consumer<JobSpec.Builder>>of(
+                        spec -> spec.getRetryBuilder().setMaxAttempts(2),
+                        spec -> spec.getRetryBuilder().getExitCodesBuilder().addIgnore(75),
+                        spec -> spec.setMovable(true),
+                        spec -> spec.getGroupsBuilder(0).setMinCount(1),
+                        spec -> spec.getGroupsBuilder(0).setSpares(1))
+                .forEach(again ->
+                        expectRefused(spec(once.andThen(again)), ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "noRequeue"));
+        admit(rollingBack(2, 4));
+        expectRefused(rollingBack(2, 3), ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "retry.maxAttempts");
+        expectRefused(rollingBack(-1, 3), ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "checkpoint.rollBackAfter");
+    }
+
+    private static Job rollingBack(int after, int attempts) {
+        return spec(spec -> {
+            spec.getCheckpointBuilder().setIntervalMillis(1_000).setRollBackAfter(after);
+            spec.getRetryBuilder().setMaxAttempts(attempts);
+        });
+    }
 }
