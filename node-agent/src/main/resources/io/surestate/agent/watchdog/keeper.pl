@@ -4,6 +4,7 @@
 # directory. In "deadline": the renewed deadline, twice, and the agent that wrote it.
 # Files that change often are written in place: a task may have filled the disk.
 # Once it runs, only its children write there: a write to a hung disk would keep it from killing.
+# Only its children read the files of other processes in /proc, because such a read can hang with that process.
 use strict;
 use warnings;
 use Fcntl qw(F_SETFL O_CREAT O_NONBLOCK O_WRONLY);
@@ -12,6 +13,8 @@ use constant {
     LOOK_SECONDS => 0.4,
     KILL_SECONDS => 0.05,
     MARK_WAITS => 20,
+    READ_SECONDS => 0.1,
+    READ_BYTES => 65536,
     WNOHANG => 1,
 };
 
@@ -37,58 +40,123 @@ sub entries {
     return map { "$directory/$_" } grep { !/\A\./ } readdir $names;
 }
 
-# Of a process: its session and its start time; nothing if it does not live.
-sub look {
-    my ($pid) = @_;
-    my $stat = text("/proc/$pid/stat");
-    my ($state, undef, undef, $session, @more) = split ' ', substr $stat, rindex($stat, ')') + 1;
-    return !$state || $state =~ /[ZX]/ ? () : ($session, $more[15]);
+# Returns the state and the start time in the text of /proc/PID/stat.
+sub parse_stat {
+    my ($stat) = @_;
+    my @fields = split ' ', substr $stat, rindex($stat, ')') + 1;
+    return ($fields[0] // 'X', $fields[19] // '');
 }
 
 sub lives_since {
     my ($pid, $began) = @_;
-    my (undef, $start) = look($pid);
-    return defined $start && $start eq $began;
+    my ($state, $start) = parse_stat(text("/proc/$pid/stat"));
+    return $state !~ /[ZX]/ && $start eq $began;
 }
 
-# The session leaders that tasks recorded. A reused PID names another session.
-sub leaders {
-    my %leaders;
-    for my $claim (grep { m{/claim-[^/]*\z} && -f } map { entries($_->{directory}) } @_) {
-        for (split /\n/, text($claim)) {
-            my ($pid, $began) = /\Aleader (\d+) (\d+)\z/ or next;
-            $leaders{$pid} = 1 if !look($pid) || lives_since($pid, $began);
+# Reads one file of each process, and calls $found with the PID and the line that $extract makes of its text. A read can hang with
+# its process, so a child does the reading, and is replaced when it hangs. Returns the PIDs that were skipped for that reason.
+sub read_each {
+    my ($file, $extract, $found, @pids) = @_;
+    my @skipped;
+    while (@pids) {
+        pipe my $from, my $to or last;
+        my $reader = fork // last;
+        if (!$reader) {
+            close $from;
+            syswrite $to, '.';
+            syswrite $to, $extract->(text("/proc/$_/$file")) . "\n" for @pids;
+            exit 0;
         }
+        close $to;
+        # The time limit begins when the child runs, however busy the machine is.
+        sysread $from, my $begun, 1;
+        my ($lines, $wanted) = ('', '');
+        vec($wanted, fileno $from, 1) = 1;
+        while (@pids && select(my $ready = $wanted, undef, undef, READ_SECONDS) > 0) {
+            sysread $from, $lines, READ_BYTES, length $lines or last;
+            $found->(shift @pids, "$1") while $lines =~ s/\A(.*)\n//;
+        }
+        push @skipped, shift @pids if @pids;
+        kill KILL => $reader;
+        1 while waitpid(-1, WNOHANG) > 0;
     }
-    return \%leaders;
+    return @skipped, @pids;
 }
 
-# Processes in the control groups of tasks; with $choked, nothing forks in them any more.
-sub grouped {
-    my ($choked, @tasks) = @_;
-    my @pids;
-    for my $door (map { split /\n/, text("$_->{directory}/cgroup") } @tasks) {
-        my ($group) = $door =~ m{\A(.*)/} or next;
-        overwrite("$group/pids.max", '0') if $choked && -e "$group/pids.max";
-        push @pids, map { split /\n/, text("$_/cgroup.procs") } $group, grep { -d } entries($group);
-    }
-    return grep { look($_) } @pids;
+# Returns the session leaders that the tasks have recorded. A reused PID names another session.
+sub leaders {
+    my @claims = grep { m{/claim-[^/]*\z} && -f } map { entries($_->{directory}) } @_;
+    my %began = map { text($_) =~ /^(?:leader|\w+-copier) (\d+) (\d+)\n/mg } @claims;
+    my $drop_reused = sub { delete $began{ $_[0] } if length $_[1] && $_[1] ne $began{ $_[0] } };
+    read_each(stat => sub { (parse_stat(@_))[1] }, $drop_reused, grep { -e "/proc/$_" } keys %began);
+    return grep { $_ > 1 } keys %began;
 }
 
-# Every live process of these tasks.
-sub members {
-    my ($choked, @tasks) = @_;
+# Returns the processes of a cgroup and of those below it.
+sub processes_in {
+    my ($group) = @_;
+    return (grep { $_ } split /\n/, text("$group/cgroup.procs")), map { processes_in($_) } grep { -d } entries($group);
+}
+
+# Kills the processes in the cgroups of the tasks, and returns them.
+sub kill_cgroups {
+    my @groups = map { m{\A(.*)/} } map { split /\n/, text("$_->{directory}/cgroup") } @_;
+    my @pids = map { processes_in($_) } @groups;
+    overwrite($_, '1') for grep { -e } map {"$_/cgroup.kill"} @groups;
+    kill KILL => @pids;
+    # This follows the kill, because a program that cannot fork would end by itself, and seem to have failed.
+    overwrite($_, '0') for grep { -e } map {"$_/pids.max"} @groups;
+    return @pids;
+}
+
+# Returns the parent and the session in the text of /proc/PID/status, unless all threads of the process have exited.
+sub relatives {
+    my %field = $_[0] =~ /^(State|Threads|PPid|NSsid):\s+(\w+)/mg;
+    return !$field{State} || $field{State} =~ /[ZX]/ && $field{Threads} <= 1 ? '' : "$field{PPid} $field{NSsid}";
+}
+
+# Kills the sessions of the tasks with all their descendants. Returns these processes, and then all others.
+sub kill_sessions {
+    my %leaders = map { $_ => 1 } leaders(@_);
+    my (%session, %children, %killed);
+    my $note = sub {
+        my ($parent, $session) = split ' ', $_[1] or return;
+        $session{ $_[0] } = $session;
+        push @{ $children{$parent} }, $_[0];
+    };
+    read_each(status => \&relatives, $note, map { m{\A/proc/(\d+)\z} } entries('/proc'));
+    # A leader dies first, so that it cannot exit by itself when its child is killed. It may not lead its session yet.
+    kill KILL => keys %leaders, map { -$_ } keys %leaders;
+    my @members = grep { $leaders{$_} || $leaders{ $session{$_} } } keys %session;
+    while (my $pid = shift @members) {
+        next if $killed{$pid}++;
+        kill KILL => $pid;
+        push @members, @{ $children{$pid} // [] };
+    }
+    return [ keys %killed ], [ grep { !$killed{$_} } keys %session ];
+}
+
+# Kills those of the processes that carry the token of a task. Returns them, and those whose environment could not be read.
+sub kill_by_token {
+    my ($pids, @tasks) = @_;
     my %tokens = map { $_->{token} => 1 } @tasks;
-    my $leaders = leaders(@tasks);
-    my %members = map { $_ => 1 } grouped($choked, @tasks);
-    for my $pid (map { m{\A/proc/(\d+)\z} } entries('/proc')) {
-        my ($session) = look($pid) or next;
-        # A task that is about to lead its session does not do so yet.
-        my $known = $leaders->{$session} || $leaders->{$pid};
-        my @marks = $known ? () : text("/proc/$pid/environ") =~ /(?:\A|\0)SURESTATE_TOKEN=([^\0]*)/g;
-        $members{$pid} = 1 if $known || grep { $tokens{$_} } @marks;
-    }
-    return keys %members;
+    my $carries = sub { scalar grep { $tokens{$_} } $_[0] =~ /(?:\A|\0)SURESTATE_TOKEN=([^\0]*)/g };
+    my @killed;
+    my @skipped = read_each(environ => $carries, sub { push @killed, $_[0] if $_[1] && kill KILL => $_[0] }, @$pids);
+    return @killed, @skipped;
+}
+
+# Kills until no further process appears. Returns whether none is left, which is false while one cannot die.
+sub kill_all {
+    my (@tasks) = @_;
+    my (%seen, @left);
+    do {
+        my ($members, $others) = kill_sessions(@tasks);
+        @left = (@$members, kill_cgroups(@tasks));
+        # The search may be slow, so it waits until all that is recorded has been killed.
+        push @left, kill_by_token($others, @tasks) if !grep { !$seen{$_} } @left;
+    } while (grep { !$seen{$_}++ } @left);
+    return !@left;
 }
 
 # The child that writes marks, while it has not ended.
@@ -128,17 +196,28 @@ sub beats {
     return $to;
 }
 
+# These are the child that runs kill_all, and the tokens of its tasks.
+my ($killer, $killing);
+
+# Begins or continues to kill the tasks, and waits for none of their processes. Returns whether they are gone.
 sub fence {
     my (@tasks) = @_;
     # The marks come first, so that an agent that sees the tasks die knows why.
     mark(@tasks);
-    my $choked = 0;
-    while (my @members = members($choked, @tasks)) {
-        kill KILL => @members;
-        # Not before: a program that cannot fork any more would end by itself, and seem to have failed.
-        $choked = 1;
-        select undef, undef, undef, KILL_SECONDS;
+    kill_cgroups(@tasks);
+    my $tokens = join ' ', map { $_->{token} } @tasks;
+    if ($killer) {
+        my $same = $tokens eq $killing;
+        kill KILL => -$killer, $killer if !$same;
+        return 0 if !waitpid $killer, WNOHANG;
+        undef $killer;
+        return 1 if $same && !$?;
     }
+    ($killer, $killing) = (scalar fork, $tokens);
+    return kill_all(@tasks) if !defined $killer;
+    return 0 if $killer;
+    setpgrp;
+    exit(kill_all(@tasks) ? 0 : 1);
 }
 
 # Reads the deadline, the agent's PID and start time, and the tasks; nothing on a torn read.
@@ -158,10 +237,7 @@ sub round {
     # No state has been written yet.
     return $stay if !-e 'state';
     my ($deadline, $agent, @tasks) = heed() or return 1;
-    if (@tasks && $now >= $deadline) {
-        fence(@tasks);
-        @tasks = ();
-    }
+    @tasks = () if @tasks && $now >= $deadline && fence(@tasks);
     return @tasks || $stay || lives_since(@$agent);
 }
 
@@ -170,7 +246,7 @@ open STDIN, '<', '/dev/null';
 open STDOUT, '>', '/dev/null';
 open STDERR, '>', 'keeper.err' or open STDERR, '>', '/dev/null';
 overwrite('/proc/self/oom_score_adj', '-900');
-my $me = join ' ', $$, (look($$))[1];
+my $me = join ' ', $$, (parse_stat(text('/proc/self/stat')))[1];
 my $beats = beats();
 overwrite('pid', sprintf "%-40s\n", $me) or exit 1;
 # Until a newer watchdog has taken over.
