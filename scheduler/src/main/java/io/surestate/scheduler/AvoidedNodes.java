@@ -3,6 +3,7 @@ package io.surestate.scheduler;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.filter.FailedNodesFilter;
+import io.surestate.scheduler.filter.FileSystemFilter;
 import io.surestate.scheduler.filter.OversizedNodesFilter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,8 +17,10 @@ import java.util.TreeSet;
  * @param excluded nodes that it never uses
  * @param disfavored nodes that it uses only if it does not fit without them, with the worst one last
  * @param oversized nodes that it never uses, because it would get more than its limits allow
+ * @param hung nodes that it does not use while a path that it needs hangs there
  */
-public record AvoidedNodes(Set<String> excluded, List<String> disfavored, Set<String> oversized) {
+public record AvoidedNodes(
+        Set<String> excluded, List<String> disfavored, Set<String> oversized, FileSystemFilter hung) {
     public static final AvoidedNodes NONE = new AvoidedNodes(Set.of(), List.of());
 
     public AvoidedNodes {
@@ -26,11 +29,15 @@ public record AvoidedNodes(Set<String> excluded, List<String> disfavored, Set<St
     }
 
     public AvoidedNodes(Set<String> excluded, List<String> disfavored) {
-        this(excluded, disfavored, Set.of());
+        this(excluded, disfavored, Set.of(), FileSystemFilter.NONE);
     }
 
     public AvoidedNodes withOversized(Set<String> nodes) {
-        return nodes.isEmpty() ? this : new AvoidedNodes(excluded, disfavored, nodes);
+        return nodes.isEmpty() ? this : new AvoidedNodes(excluded, disfavored, nodes, hung);
+    }
+
+    public AvoidedNodes withHung(FileSystemFilter filter) {
+        return filter.equals(hung) ? this : new AvoidedNodes(excluded, disfavored, oversized, filter);
     }
 
     /** Disfavors the nodes on which the job has failed. */
@@ -45,7 +52,8 @@ public record AvoidedNodes(Set<String> excluded, List<String> disfavored, Set<St
     }
 
     NodeScope allowed(NodeScope scope) {
-        NodeScope small = oversized.isEmpty() ? scope : scope.with(new OversizedNodesFilter(oversized));
+        NodeScope reachable = hung.ifActive().map(scope::with).orElse(scope);
+        NodeScope small = oversized.isEmpty() ? reachable : reachable.with(new OversizedNodesFilter(oversized));
         return excluded.isEmpty() ? small : small.with(new FailedNodesFilter(excluded));
     }
 

@@ -2,6 +2,7 @@ package io.surestate.scheduler;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.filter.FileSystemFilter;
 import java.util.List;
 
 /**
@@ -87,4 +88,9 @@ public record PendingGang(
 
     /** An allocated task or spare. */
     public record Joined(String group, int index, String node) {}
+
+    /** Returns the gang as it would be if all its file systems answered. */
+    public PendingGang ignoringHungPaths() {
+        return avoiding(avoided.withHung(FileSystemFilter.NONE));
+    }
 }

@@ -22,6 +22,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.HungPaths;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.filter.NodeFilters;
@@ -54,10 +55,11 @@ final class GrowthPass {
     private record Restrictions(List<Window> closed, Set<String> excluded, boolean backfill) {}
 
     /** Jobs with equal requests fail to fit for the same reason. */
-    private record Request(String tenant, JobSpec needs, Restrictions restrictions) {}
+    private record Request(String tenant, JobSpec needs, Restrictions restrictions, List<String> hungPaths) {}
 
     private final QueueSnapshot queue;
     private final ClusterState state;
+    private final HungPaths hungPaths;
     private final DefaultScheduler scheduler;
     private final ExpectedNodes expected;
     private final QuotaMeter meter;
@@ -94,6 +96,7 @@ final class GrowthPass {
             PoolPower power) {
         this.queue = queue;
         this.state = queue.state();
+        this.hungPaths = new HungPaths(state);
         this.scheduler = scheduler;
         this.expected = expected;
         this.meter = new QuotaMeter(state.meta().getAcceleratorsList());
@@ -201,7 +204,11 @@ final class GrowthPass {
             return;
         }
         Restrictions restrictions = restrictions(job, excluded);
-        Request request = new Request(job.getTenant(), JobFacts.needs(job.getSpec()), restrictions);
+        Request request = new Request(
+                job.getTenant(),
+                JobFacts.needs(job.getSpec()),
+                restrictions,
+                hungPaths.filterFor(job).paths());
         Optional<GangPlacement> found = failed.containsKey(request) ? Optional.empty() : search(job, restrictions);
         if (found.isEmpty()) {
             failed.computeIfAbsent(
@@ -254,7 +261,9 @@ final class GrowthPass {
                 state.accelerators().alternatives(job.getSpec()),
                 List.of(),
                 true,
-                AvoidedNodes.NONE.withOversized(JobGrant.of(state, job).oversized()));
+                AvoidedNodes.NONE
+                        .withOversized(JobGrant.of(state, job).oversized())
+                        .withHung(hungPaths.filterFor(job)));
     }
 
     private Optional<GangPlacement> search(Job job, Restrictions restrictions) {

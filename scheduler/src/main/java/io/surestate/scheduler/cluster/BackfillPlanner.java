@@ -98,7 +98,7 @@ final class BackfillPlanner {
 
     /** Returns whether the job would fit if all registered nodes were empty and ready. */
     boolean probeEmptyCluster(PendingJobs.Entry job) {
-        return empty.probe(job.gang(tracker).smallest());
+        return empty.probe(job.gang(tracker).smallest().ignoringHungPaths());
     }
 
     /** Returns whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
@@ -140,7 +140,11 @@ final class BackfillPlanner {
                 PlacementViews.emptied(state, state.consumables().capacity()),
                 job.gang(tracker)
                         .smallest()
-                        .avoiding(new AvoidedNodes(suspects, List.of(), requests.oversized(tracker))),
+                        .avoiding(new AvoidedNodes(
+                                suspects,
+                                List.of(),
+                                requests.oversized(tracker),
+                                tracker.hungPaths().filterFor(job.job()))),
                 NodeScope.outside(closedTo(job, now)));
         requests.excludedAtInventory = tracker.inventoryChangeCount();
         requests.excluded = others.isEmpty() ? Set.of() : suspects;

@@ -174,11 +174,7 @@ public final class ClusterQueue {
         now = clusterMillis;
         if (!state.equals(tracker.state())) {
             changed |= !state.growing().isEmpty();
-            boolean sameRules = tracker.rules().holdIn(state);
-            tracker.follow(state, now + state.meta().getWallOffsetMillis());
-            if (!sameRules) {
-                pending.reclassify(now);
-            }
+            pending.follow(state, now);
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
             if (learns) {
                 preallocator.followTenants();

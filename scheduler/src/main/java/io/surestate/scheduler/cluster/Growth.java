@@ -141,7 +141,7 @@ final class Growth {
         return tracker.state().job(next.uid()).orElseThrow().job();
     }
 
-    private static PendingGang gang(ClusterState state, JobEntry entry) {
+    private PendingGang gang(ClusterState state, JobEntry entry) {
         Job job = entry.job();
         List<PendingGang.Joined> joined = Stream.concat(
                         entry.tasks().stream()
@@ -161,6 +161,7 @@ final class Growth {
                 joined,
                 true,
                 AvoidedNodes.of(job, SuspectNodes.forGrowth(job))
-                        .withOversized(JobGrant.of(state, job).oversized()));
+                        .withOversized(JobGrant.of(state, job).oversized())
+                        .withHung(tracker.hungPaths().filterFor(job)));
     }
 }

@@ -10,6 +10,7 @@ import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobClassLookup;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
@@ -40,7 +42,9 @@ final class PendingJobs {
                     requests.variants(tracker),
                     List.of(),
                     true,
-                    AvoidedNodes.of(job, requests.excluded).withOversized(requests.oversized(tracker)));
+                    AvoidedNodes.of(job, requests.excluded)
+                            .withOversized(requests.oversized(tracker))
+                            .withHung(tracker.hungPaths().filterFor(requests.key.hungPaths())));
         }
     }
 
@@ -119,7 +123,8 @@ final class PendingJobs {
                         SuspectNodes.at(job, clusterMillis),
                         rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
                                 ? job.getSpec().getQos()
-                                : ""),
+                                : "",
+                        tracker.hungPaths().neededBy(job)),
                 key -> new RequestClass(key, classesCreated++));
         requests.add(JobFacts.shortestLimit(job), alternative);
         LimitedRequest limited =
@@ -156,12 +161,21 @@ final class PendingJobs {
         }
     }
 
-    /** Queues all jobs again, after the classes or the setting for fair share have changed. */
-    void reclassify(long clusterMillis) {
-        byId.values().stream()
-                .filter(entry -> !entry.alternative())
-                .toList()
-                .forEach(entry -> put(entry.job(), clusterMillis));
+    /** Brings the queue to this state. A change of the job classes, of fair share or of the hung paths puts jobs into other classes. */
+    void follow(ClusterState state, long clusterMillis) {
+        boolean sameRules = tracker.rules().holdIn(state);
+        Set<String> hungBefore = tracker.hungPaths().paths();
+        tracker.follow(state, clusterMillis + state.meta().getWallOffsetMillis());
+        HungPaths hung = tracker.hungPaths();
+        if (!sameRules || !hung.paths().equals(hungBefore)) {
+            byId.values().stream()
+                    .filter(entry -> !entry.alternative())
+                    .filter(entry -> !sameRules
+                            || !hung.neededBy(entry.job())
+                                    .equals(entry.requests().key.hungPaths()))
+                    .toList()
+                    .forEach(entry -> put(entry.job(), clusterMillis));
+        }
     }
 
     /** Removes a job, and returns whether it was queued. */

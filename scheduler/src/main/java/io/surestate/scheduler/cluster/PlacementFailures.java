@@ -71,7 +71,8 @@ final class PlacementFailures {
                 .filter(nodes -> !nodes.isEmpty())
                 .map(OversizedNodesFilter::new);
         String filtered = Stream.concat(
-                        oversized, NodeFilters.ofJob(closed, gang.avoided().excluded(), Optional.empty()).stream())
+                        Stream.concat(gang.avoided().hung().ifActive().stream(), oversized),
+                        NodeFilters.ofJob(closed, gang.avoided().excluded(), Optional.empty()).stream())
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));

@@ -126,7 +126,8 @@ final class Replacements {
                         new AvoidedNodes(
                                 excluded,
                                 List.of(),
-                                JobGrant.of(tracker.state(), job).oversized()))
+                                JobGrant.of(tracker.state(), job).oversized(),
+                                tracker.hungPaths().filterFor(job)))
                 .smallest();
     }
 

@@ -33,8 +33,9 @@ final class RequestClass {
      *
      * @param suspects nodes that they wait to avoid
      * @param qos theirs if classes preempt each other or if they take whole nodes, and otherwise empty
+     * @param hungPaths the paths that they need and that hang on some node
      */
-    record Key(String tenant, JobSpec needs, Set<String> suspects, String qos) {}
+    record Key(String tenant, JobSpec needs, Set<String> suspects, String qos, List<String> hungPaths) {}
 
     /**
      * Why a search failed.

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.TaskPaths;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
@@ -54,6 +55,8 @@ final class UsageTracker {
     private long releaseCount;
     private long inventoryChangeCount;
     private long imexAtInventory = -1;
+    private HungPaths hungPaths = new HungPaths(ClusterState.empty());
+    private long hungPathsAtInventory = -1;
     private ImexShortage imex = new ImexShortage(ClusterState.empty());
 
     UsageTracker(DecayedUsage past) {
@@ -126,6 +129,14 @@ final class UsageTracker {
     /** Counts the changes of nodes and settings after which a job that did not fit the empty cluster might fit it. */
     long inventoryChangeCount() {
         return inventoryChangeCount;
+    }
+
+    HungPaths hungPaths() {
+        if (hungPathsAtInventory != inventoryChangeCount) {
+            hungPathsAtInventory = inventoryChangeCount;
+            hungPaths = new HungPaths(state());
+        }
+        return hungPaths;
     }
 
     ImexShortage imex() {
@@ -222,6 +233,8 @@ final class UsageTracker {
         if (before.schedulable() != after.schedulable()
                 || before.attested() != after.attested()
                 || !before.deviceConditions().equals(after.deviceConditions())
+                || !TaskPaths.hung(before.node().getStatus())
+                        .equals(TaskPaths.hung(after.node().getStatus()))
                 || before.cordoned() != after.cordoned()
                 || !PoolMembers.member(before).equals(PoolMembers.member(after))
                 || !before.node()

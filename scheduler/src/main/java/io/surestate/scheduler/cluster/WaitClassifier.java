@@ -55,6 +55,10 @@ final class WaitClassifier {
         if (amount.isPresent()) {
             return amount.get();
         }
+        List<String> hung = job.requests().key.hungPaths();
+        if (!hung.isEmpty() && waitsForFileSystem(job, closed)) {
+            return WaitReasons.of(WaitCode.WAIT_CODE_FILE_SYSTEM, hung.get(0));
+        }
         refreshImpaired();
         if (impaired && !planner.probeUsableHardware(job)) {
             return WaitReasons.of(
@@ -65,6 +69,13 @@ final class WaitClassifier {
         return filtered(job.gang(tracker).smallest(), closed)
                 .orElseGet(
                         () -> WaitReasons.of(behindHead ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
+    }
+
+    /** Returns whether the nodes that reach its paths could never hold the job, or it would fit now on the others. */
+    private boolean waitsForFileSystem(PendingJobs.Entry job, List<Window> closed) {
+        PendingGang gang = job.gang(tracker).smallest();
+        return !planner.probeUsableHardware(job)
+                || (!probeOutside(gang, closed) && probeOutside(gang.ignoringHungPaths(), closed));
     }
 
     /** Finds out, once for each inventory, whether any registered node or device is out of service. */

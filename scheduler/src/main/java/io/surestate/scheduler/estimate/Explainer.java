@@ -21,6 +21,7 @@ import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.DeviceConditionReason;
 import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.scheduler.cluster.HungPaths;
 import io.surestate.scheduler.cluster.ImexShortage;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QuarantineReason;
@@ -200,6 +201,7 @@ public final class Explainer {
                         JobFacts.needs(job.getSpec()));
         List<NodeFilter> filters = new ArrayList<>(NodeFilters.ofJob(
                 closed, trials.queue().waits().excluded(job.getUid()), head.map(other -> other.filterFor(job))));
+        new HungPaths(snapshot.state()).filterFor(job).ifActive().ifPresent(filters::add);
         new ImexShortage(snapshot.state()).filterFor(snapshot.state(), job).ifPresent(filters::add);
         explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));
         snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));

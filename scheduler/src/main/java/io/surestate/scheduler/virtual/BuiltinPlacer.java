@@ -19,6 +19,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.HungPaths;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.tenant.TenantTree;
@@ -60,7 +61,7 @@ public final class BuiltinPlacer {
                 state.accelerators().alternatives(job.getSpec()),
                 List.of(),
                 true,
-                AvoidedNodes.of(job, new TreeSet<>()));
+                AvoidedNodes.of(job, new TreeSet<>()).withHung(new HungPaths(state).filterFor(job)));
         List<Window> closed = closedTo(job, state, clusterMillis);
         Set<String> nodes = new TreeSet<>(request.getNodesList());
         NodeScope scope = NodeScope.outside(closed).filter(node -> nodes.isEmpty() || nodes.contains(node));

@@ -18,6 +18,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
+import io.surestate.scheduler.cluster.HungPaths;
 import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.controller.Controller;
@@ -227,7 +228,8 @@ public final class MigrationLoop implements Controller {
                 List.of(),
                 false,
                 AvoidedNodes.of(job, Set.of())
-                        .withOversized(JobGrant.of(view.state(), job).oversized()));
+                        .withOversized(JobGrant.of(view.state(), job).oversized())
+                        .withHung(new HungPaths(view.state()).filterFor(job)));
         PlacementView placementView =
                 PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
         Schedule schedule = scheduler.place(

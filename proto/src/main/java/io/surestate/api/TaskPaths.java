@@ -1,0 +1,67 @@
+package io.surestate.api;
+
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.CheckpointPolicy;
+import io.surestate.api.v1.Mount;
+import io.surestate.api.v1.NodeCondition;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.TaskGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the paths of its node that a task names, and names the condition of a node on which such a path hangs. Pure. */
+public final class TaskPaths {
+    /** Stands for the agent's default directory of checkpoints, whose path the servers do not know. */
+    public static final String CHECKPOINT_DIR = "checkpointDir";
+
+    public static final String CONDITION_PREFIX = "filesystem:";
+
+    private TaskPaths() {}
+
+    /** Returns absolute paths and perhaps {@link #CHECKPOINT_DIR}. What only the task's program opens is not among them. */
+    public static List<String> of(TaskGroup group, Optional<CheckpointPolicy> checkpoint) {
+        List<String> paths = new ArrayList<>(List.of(group.getOutput(), group.getError()));
+        if (group.getImage().isEmpty()) {
+            paths.add(group.getWorkingDir().isEmpty() ? group.getSubmitDir() : group.getWorkingDir());
+            group.getCommandList().stream().findFirst().ifPresent(paths::add);
+        } else if (!group.getOutput().isEmpty() || !group.getError().isEmpty()) {
+            paths.add(group.getSubmitDir());
+        }
+        addContainer(paths, group.getImage(), group.getMountsList());
+        group.getInitContainersList().forEach(init -> addContainer(paths, init.getImage(), init.getMountsList()));
+        paths.removeIf(path -> !path.startsWith("/"));
+        checkpoint
+                .map(CheckpointPolicy::getWhere)
+                .ifPresent(where -> paths.add(where.isEmpty() ? CHECKPOINT_DIR : where));
+        return paths;
+    }
+
+    private static void addContainer(List<String> paths, String image, List<Mount> mounts) {
+        ImageName.parse(image).map(ImageName::path).ifPresent(paths::add);
+        mounts.forEach(mount -> paths.add(mount.getSource()));
+    }
+
+    /** Returns whether a path is the directory or lies below it. */
+    public static boolean isWithin(String path, String directory) {
+        return path.startsWith(directory)
+                && (path.length() == directory.length() || path.charAt(directory.length()) == '/');
+    }
+
+    /** Returns the name of the condition for a path that hangs, such as {@code filesystem:/home}. */
+    public static String condition(String path) {
+        String name = CONDITION_PREFIX + path.replaceAll("\\p{Cntrl}", "?");
+        return name.substring(0, Math.min(name.length(), ApiLimits.NAME_CHARS_MAX));
+    }
+
+    /** Returns the paths that hang on a node. */
+    public static List<String> hung(NodeStatus status) {
+        return status.getConditionsCount() == 0
+                ? List.of()
+                : status.getConditionsList().stream()
+                        .map(NodeCondition::getName)
+                        .filter(name -> name.startsWith(CONDITION_PREFIX))
+                        .map(name -> name.substring(CONDITION_PREFIX.length()))
+                        .toList();
+    }
+}
