@@ -101,6 +101,11 @@ public final class Program {
 
     /** Runs it and waits for its end. */
     public Result run(List<String> arguments) {
+        return runThrough(List.of(), arguments);
+    }
+
+    /** Runs it as the argument of another command, such as {@code setpriv}. */
+    public Result runThrough(List<String> wrapper, List<String> arguments) {
         Optional<Path> file = find();
         if (file.isEmpty()) {
             return new Missing();
@@ -112,7 +117,7 @@ public final class Program {
                     + stuck.get(0).pid());
         }
         try {
-            Process process = start(file.get(), arguments);
+            Process process = start(wrapper, file.get(), arguments);
             try (InputStream out = process.getInputStream();
                     InputStream err = process.getErrorStream()) {
                 return await(process, out, err, what);
@@ -141,12 +146,13 @@ public final class Program {
     }
 
     /** Starts it in its own process group, which {@code timeout} kills even if this process has exited. */
-    private Process start(Path file, List<String> arguments) throws IOException {
+    private Process start(List<String> wrapper, Path file, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "timeout",
                 "--signal=KILL",
-                String.format(Locale.ROOT, "%.3f", bounds.timeLimit().toMillis() / MILLIS_PER_SECOND),
-                file.toString()));
+                String.format(Locale.ROOT, "%.3f", bounds.timeLimit().toMillis() / MILLIS_PER_SECOND)));
+        command.addAll(wrapper);
+        command.add(file.toString());
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
@@ -186,7 +192,7 @@ public final class Program {
                     return hung(what, tree);
                 }
                 if (tree.isEmpty() && millisLeft <= millisOverdue) {
-                    tree = process.descendants().toList();
+                    tree = Descendants.of(process);
                 }
             }
         } catch (InterruptedException e) {
@@ -219,7 +225,7 @@ public final class Program {
     }
 
     private static void kill(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        Descendants.of(process).forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
     }
 

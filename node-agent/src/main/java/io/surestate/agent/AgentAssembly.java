@@ -9,6 +9,7 @@ import io.surestate.agent.core.BootClock;
 import io.surestate.agent.core.PowerCaps;
 import io.surestate.agent.core.TelemetrySample;
 import io.surestate.agent.device.DeviceSource;
+import io.surestate.agent.files.FileSystemStage;
 import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.imex.ImexStage;
@@ -59,8 +60,8 @@ import org.slf4j.LoggerFactory;
 /** Wires the agent of a real node. {@link #stages} is the list of what its tasks need. */
 final class AgentAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(AgentAssembly.class);
-    /** NVLinks, RDMA ports, the checkpoint directory, MPS, images, power caps, and the use and progress of tasks: each may block a thread. */
-    private static final int OTHER_POLLS = 8;
+    /** NVLinks, RDMA ports, shared file systems, the checkpoint directory, MPS, images, power caps, and the use and progress of tasks: each may block a thread. */
+    private static final int OTHER_POLLS = 9;
 
     private static final long CLEANUP_MILLIS = 10_000;
 
@@ -71,13 +72,16 @@ final class AgentAssembly {
     private final ClusterClient client;
     private final MonitoringAssembly node;
     private final DriverSettings settings;
+    private final ProcessScans scans;
+    private final FileSystemStage fileSystems;
     private final Optional<ImagePulls> images;
     private final PowerCaps power;
     private final HooksAssembly hooks;
     private final NetworkSegments segments;
     private final Optional<LoginStage> logins;
 
-    private AgentAssembly(AgentContext agent, List<DeviceSource> sources) throws IOException {
+    private AgentAssembly(AgentContext agent, List<DeviceSource> sources, ProcessScans scans) throws IOException {
+        this.scans = scans;
         this.agent = agent;
         this.threads = agent.threads();
         this.identity = agent.newIdentity(
@@ -86,11 +90,13 @@ final class AgentAssembly {
                 agent.tls().isPresent() ? agent.dataDir().jobTokenKey() : ByteString.EMPTY);
         Tools tools = DriverAssembly.tools();
         AttachJournal attached = new AttachJournal(agent.data("attachments"));
-        Optional<Containers> containers = ContainersAssembly.of(agent.config(), tools, agent.dataDir(), threads);
+        Optional<Containers> containers =
+                ContainersAssembly.of(agent.config(), tools, agent.dataDir(), threads, scans.table());
         this.images = containers.map(Containers::pulls);
         this.node = new MonitoringAssembly(agent, sources, attached, containers);
         this.power = PowerAssembly.of(agent, identity, node.devices(), clock);
         this.settings = DriverAssembly.settings(agent, identity, node::spec, tools, containers);
+        this.fileSystems = new FileSystemStage(settings.shares(), AgentThreads.hooks("mounts", 1));
         this.hooks = HooksAssembly.of(agent, attached, settings, node::spec);
         this.segments = DriverAssembly.segments(agent, settings);
         this.logins =
@@ -109,12 +115,13 @@ final class AgentAssembly {
             throws IOException {
         List<DeviceSource> sources = MonitoringAssembly.sources(config);
         AgentContext agent = AgentContext.of(config, dataDir, random, sources.size() + OTHER_POLLS);
-        return new AgentAssembly(agent, sources).process(scans, ownWatchdog);
+        return new AgentAssembly(agent, sources, scans).process(ownWatchdog);
     }
 
     /** A task is prepared from the first to the last, and released in reverse. */
     private List<TaskStage> stages() {
         List<TaskStage> stages = new ArrayList<>();
+        stages.add(fileSystems);
         images.ifPresent(stages::add);
         stages.add(new Staging(client, settings.tasksDir(), threads.commands()));
         stages.add(power);
@@ -128,21 +135,24 @@ final class AgentAssembly {
         return stages;
     }
 
-    private AgentProcess process(ProcessScans scans, boolean ownWatchdog) throws IOException {
-        node.watchConditions(settings);
+    private AgentProcess process(boolean ownWatchdog) throws IOException {
+
         ImexAssembly.start(agent, node.devices(), settings);
         node.watch("detach", hooks.attach()::problem);
         UsageMeter usage = usage();
-        ProgressWatch progress = ProgressAssembly.of(agent, settings, clock);
+        ProgressWatch progress = ProgressAssembly.of(agent, settings, clock, scans.table(), fileSystems);
         List<TaskStage> stages = stages();
         LOG.info("Task stages: {}", stages.stream().map(TaskStage::name).toList());
         ProcessDriver driver = new ProcessDriver(
                 settings,
                 scans,
                 new ProcessDriver.Workers(
-                        threads.files(), threads.images(), threads.housekeeping(), threads.commands()),
+                        threads.workers(), threads.workers(), threads.housekeeping(), threads.commands()),
                 tasks -> usage.measured(progress.follow(tasks)),
                 Prestart.of(stages));
+        // The driver has installed the helper that these checks use.
+        node.watchConditions(settings, fileSystems);
+        node.watch("unkillable", driver::unkillable);
         TaskRunner runner = new TaskRunner(driver, stages);
         runner.recover();
         threads.repeat("retention", () -> driver.expire(Instant.now()), CLEANUP_MILLIS);
@@ -156,7 +166,7 @@ final class AgentAssembly {
                 new AgentCore.Parts(
                         AttestationAssembly.around(link, agent.config(), agent.tls(), agent.dataDir(), threads),
                         runner,
-                        watchdog(scans, ownWatchdog),
+                        watchdog(ownWatchdog),
                         new TaskStreams(
                                 output,
                                 new ExecSessions(
@@ -180,7 +190,7 @@ final class AgentAssembly {
 
     private UsageMeter usage() {
         UsageMeter usage = new UsageMeter(
-                AgentContext.PROC,
+                scans.table(),
                 settings.tasksDir(),
                 settings::token,
                 node.devices()::telemetry,
@@ -198,7 +208,7 @@ final class AgentAssembly {
                         .withCaps(power.enforced()));
     }
 
-    private ProcessWatchdog watchdog(ProcessScans scans, boolean ownWatchdog) throws IOException {
+    private ProcessWatchdog watchdog(boolean ownWatchdog) throws IOException {
         return new ProcessWatchdog(
                 new ProcessWatchdog.Settings(
                         agent.dataDir().watchdog(),

@@ -109,7 +109,8 @@ public final class AgentMain implements Callable<Integer> {
     private static Integer run(List<AgentConfig> configs, List<DataDir> dataDirs, boolean ownWatchdog)
             throws IOException {
         Logger log = LoggerFactory.getLogger(AgentMain.class);
-        ProcessScans scans = new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime);
+        ProcessScans scans =
+                new ProcessScans(new ProcessTable(AgentContext.PROC, AgentThreads.unbounded("proc")), System::nanoTime);
         List<AgentProcess> processes = new ArrayList<>();
         for (int i = 0; i < configs.size(); i++) {
             log.info("Starting with configuration:\n{}", ConfigFile.write(configs.get(i)));

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param agent the protocol and the tasks; nothing slow may run here, the lease depends on it
  * @param output task output
- * @param files launches tasks and polls checkpoints; may hang with a file system
- * @param images launches tasks with images, which may have to be unpacked
+ * @param network loads the rules of isolated jobs
+ * @param workers start and supervise tasks, and wait for users' file systems; there is one more for each call that hangs
  * @param housekeeping cleans up finished tasks
  * @param devices polls devices; as slow as the vendor's tool
  * @param commands that callers run within tasks, pulls of images, and lookups of accounts; as many threads as those need, which are bounded in number
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 record AgentThreads(
         ScheduledExecutorService agent,
         ScheduledExecutorService output,
-        ScheduledExecutorService files,
-        ScheduledExecutorService images,
+        ScheduledExecutorService network,
+        ExecutorService workers,
         ScheduledExecutorService housekeeping,
         ScheduledExecutorService devices,
         ExecutorService commands) {
@@ -40,11 +40,16 @@ record AgentThreads(
         this(
                 thread("agent"),
                 thread("output"),
-                thread("files"),
-                thread("images"),
+                thread("network"),
+                unbounded("worker"),
                 thread("housekeeping"),
                 threads("devices", polls),
-                Executors.newCachedThreadPool(named("commands")));
+                unbounded("commands"));
+    }
+
+    /** Returns a pool in which no work waits for other work. */
+    static ExecutorService unbounded(String name) {
+        return Executors.newCachedThreadPool(named(name));
     }
 
     private static ScheduledExecutorService thread(String name) {
@@ -102,7 +107,7 @@ record AgentThreads(
 
     /** Ends them all; what runs now may finish within two seconds. */
     void end() {
-        List<ExecutorService> all = List.of(output, agent, files, images, housekeeping, devices, commands);
+        List<ExecutorService> all = List.of(output, agent, network, workers, housekeeping, devices, commands);
         all.forEach(ExecutorService::shutdown);
         // Exec sessions have lost their clients.
         commands.shutdownNow();

@@ -17,6 +17,7 @@ import io.surestate.agent.oci.ImageCache;
 import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.oci.ImageUnpacker;
 import io.surestate.agent.oci.SeccompProfile;
+import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.registry.ImagePulls;
 import io.surestate.agent.registry.PullLeftovers;
 import io.surestate.agent.registry.RegistryImages;
@@ -43,7 +44,8 @@ final class ContainersAssembly {
     private ContainersAssembly() {}
 
     /** Empty if the node cannot run containers. */
-    static Optional<Containers> of(AgentConfig config, Tools tools, DataDir dataDir, AgentThreads threads)
+    static Optional<Containers> of(
+            AgentConfig config, Tools tools, DataDir dataDir, AgentThreads threads, ProcessTable table)
             throws IOException {
         AgentConfig.Drivers drivers = set(config.drivers());
         ContainersConfig containers = set(config.containers());
@@ -63,7 +65,7 @@ final class ContainersAssembly {
                 dataDir.path().resolve("images"),
                 Quantity.bytes("cacheSize", set(containers.cacheSize())),
                 () -> Containers.used(dataDir.tasks()));
-        new PullLeftovers(cache.directory()).remove();
+        new PullLeftovers(cache.directory()).remove(table);
         ImageUnpacker unpacker = new ImageUnpacker(true, imageBytesMax(config));
         ImagePulls pulls = new ImagePulls(new RegistryImages(containers.policy(), cache, unpacker), threads.commands());
         threads.repeatPoll("images", pulls::maintain, MAINTENANCE_MILLIS);

@@ -7,6 +7,8 @@ import io.surestate.agent.core.AgentIdentity;
 import io.surestate.agent.device.MpsDaemon;
 import io.surestate.agent.discovery.GpuMemoryNodes;
 import io.surestate.agent.environment.RdmaAccess;
+import io.surestate.agent.files.FileHelpers;
+import io.surestate.agent.files.SharedFileSystems;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
@@ -16,6 +18,7 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.JobCredentials;
 import io.surestate.agent.launch.SandboxPolicy;
+import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.segment.NetworkSegments;
 import io.surestate.api.PortRange;
@@ -63,10 +66,11 @@ final class DriverAssembly {
                             + String.join(", ", accounts.allowed())
                             + " (expected: none, as the agent does not run as root or setpriv and unshare of util-linux are missing)");
         }
+        Path checkpointDir = Path.of(set(config.checkpointDir())).toAbsolutePath();
         return new DriverSettings(
                 agent.dataDir().tasks(),
                 agent.data("lib"),
-                Path.of(set(config.checkpointDir())).toAbsolutePath(),
+                checkpointDir,
                 identity.nodeId(),
                 identity.bootId(),
                 identity.incarnation(),
@@ -85,7 +89,11 @@ final class DriverAssembly {
                                 new MpsDaemon(Path.of(pipes), AgentContext.PROC, AgentContext.programBounds(config))),
                 PortRange.parse("masterPorts", set(config.masterPorts())),
                 set(config.servers()),
-                set(config.retention()).policy());
+                set(config.retention()).policy(),
+                new SharedFileSystems(
+                        new FileHelpers(agent.data("lib").resolve(Spawner.LAUNCHER), found.privileged()),
+                        checkpointDir,
+                        agent.threads().workers()));
     }
 
     private static SandboxPolicy sandboxPolicy(AgentConfig config, Tools tools, AgentIdentity identity) {
@@ -134,6 +142,6 @@ final class DriverAssembly {
                         agent.data("segments.nft"),
                         settings.isolation().groups(),
                         settings.servers()),
-                agent.threads().files());
+                agent.threads().network());
     }
 }

@@ -12,6 +12,7 @@ import io.surestate.agent.device.PluginSource;
 import io.surestate.agent.device.VendorSources;
 import io.surestate.agent.device.XidLog;
 import io.surestate.agent.discovery.SysfsDevices;
+import io.surestate.agent.files.FileSystemStage;
 import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
@@ -24,6 +25,7 @@ import io.surestate.agent.telemetry.MachineTelemetry;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
+import io.surestate.api.TaskPaths;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
@@ -92,7 +94,7 @@ final class MonitoringAssembly {
     }
 
     /** Starts the checks that raise node conditions. */
-    void watchConditions(DriverSettings settings) {
+    void watchConditions(DriverSettings settings, FileSystemStage fileSystems) {
         DiskSpaceCheck diskSpace = new DiskSpaceCheck(agent.dataDir().path(), DISK_BYTES_MIN);
         InodeCheck inodes = new InodeCheck(agent.dataDir().path());
         watch(Names.DISK_CONDITION, () -> {
@@ -104,7 +106,13 @@ final class MonitoringAssembly {
                 .repeat("kernel-log", () -> devices.setFaults(xids.faults(spec())), AgentLimits.DEVICE_LOOK_MILLIS);
         poll("nvlink", () -> nvlinks.refresh(spec()), NVLINK_POLL_MILLIS);
         agent.threads().repeatPoll("rdma", this::pollRdma, AgentLimits.DEVICE_LOOK_MILLIS);
-        CheckpointMounts mounts = CheckpointMounts.of(agent.dataDir().path());
+        CheckpointMounts mounts = CheckpointMounts.of(
+                agent.dataDir().path(), settings.shares().helpers().asAgent());
+        agent.threads()
+                .repeatPoll(
+                        "file systems",
+                        () -> devices.setConditions(TaskPaths.CONDITION_PREFIX, fileSystems.conditions()),
+                        AgentLimits.DEVICE_LOOK_MILLIS);
         poll("checkpoints", () -> mounts.problem(settings.checkpointDir()), AgentLimits.DEVICE_LOOK_MILLIS);
         settings.mps().ifPresent(mps -> poll("mps", mps::problem, AgentLimits.DEVICE_LOOK_MILLIS));
         agent.tls().ifPresent(store -> watch("certificate", () -> certificateProblem(store)));

@@ -3,7 +3,9 @@ package io.surestate.agent;
 import static io.surestate.agent.AgentConfig.set;
 
 import io.surestate.agent.core.BootClock;
+import io.surestate.agent.files.FileSystemStage;
 import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.progress.Diagnoser;
 import io.surestate.agent.progress.ProgressWatch;
 import io.surestate.agent.usage.TaskProcesses;
@@ -21,7 +23,12 @@ final class ProgressAssembly {
 
     private ProgressAssembly() {}
 
-    static ProgressWatch of(AgentContext agent, DriverSettings settings, BootClock clock) {
+    static ProgressWatch of(
+            AgentContext agent,
+            DriverSettings settings,
+            BootClock clock,
+            ProcessTable table,
+            FileSystemStage fileSystems) {
         // py-spy is often installed in an environment of Python, which only the agent's own PATH may have.
         String path = Stream.of(
                         set(set(agent.config().discovery()).programPath()),
@@ -34,11 +41,12 @@ final class ProgressAssembly {
         ProgressWatch watch = new ProgressWatch(
                 settings,
                 new Diagnoser(
-                        new TaskProcesses(AgentContext.PROC, settings::token),
+                        new TaskProcesses(table, settings::token),
                         new Program(hook.orElse("py-spy"), new Program.Bounds(path, STACK_LIMIT, STACK_BYTES_MAX)),
                         hook.isPresent() ? List.of() : List.of("dump", "--pid"),
                         agent.threads().commands(),
-                        ProcessHandle.current().pid()));
+                        ProcessHandle.current().pid()),
+                fileSystems::hangsFor);
         agent.threads().repeatPoll("progress", () -> watch.sample(clock.nowMillis()), ProgressWatch.SAMPLE_MILLIS);
         return watch;
     }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Agents in JVMs of their own, all on one data directory, and the leader in this JVM that they connect to. */
 final class AgentProgram implements AutoCloseable {
@@ -30,22 +31,31 @@ final class AgentProgram implements AutoCloseable {
 
     /** With more lines of configuration. */
     Process start(String more) {
+        return start(more, List.of());
+    }
+
+    /** Starts it through a program such as nsenter. */
+    Process start(String more, List<String> through) {
         try {
             Path config = root.resolve("agent.yaml");
             Files.writeString(
                     config,
                     "clusterId: c\nnodeName: n\nservers: [\"" + leader.endpoint() + "\"]\ndataDir: "
                             + root.resolve("data") + "\n" + more);
-            Process agent = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                            "-Xmx64m",
-                            "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            AgentMain.class.getName(),
-                            "--config",
-                            config.toString())
+            Process agent = new ProcessBuilder(Stream.concat(
+                                    through.stream(),
+                                    Stream.of(
+                                            Path.of(System.getProperty("java.home"), "bin/java")
+                                                    .toString(),
+                                            "-Xmx64m",
+                                            "-XX:+UseSerialGC",
+                                            "-XX:TieredStopAtLevel=1",
+                                            "-cp",
+                                            System.getProperty("java.class.path"),
+                                            AgentMain.class.getName(),
+                                            "--config",
+                                            config.toString()))
+                            .toList())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
                             root.resolve("agent.log").toFile()))

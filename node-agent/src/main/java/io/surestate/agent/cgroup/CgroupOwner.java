@@ -25,7 +25,7 @@ record CgroupOwner(String space, long pid, long startTicks) {
             String space = Files.readSymbolicLink(proc.resolve("self/ns/pid"))
                     .toString()
                     .replaceAll("\\D", "");
-            return ProcessStat.read(proc, pid).map(stat -> new CgroupOwner(space, pid, stat.startTicks()));
+            return ProcessStat.ofDaemon(proc, pid).map(stat -> new CgroupOwner(space, pid, stat.startTicks()));
         } catch (IOException pendingUpdate) {
             return Optional.empty();
         }

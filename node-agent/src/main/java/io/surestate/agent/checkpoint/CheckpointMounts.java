@@ -1,10 +1,10 @@
 package io.surestate.agent.checkpoint;
 
+import io.surestate.agent.files.FileAccess;
 import io.surestate.agent.host.MountCleanup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
@@ -20,21 +20,25 @@ import java.util.Objects;
  * @param mounts what is mounted, in the same format
  * @param dataDir the agent's; remembers the mount points on which checkpoint directories were seen
  */
-public record CheckpointMounts(Path fstab, Path mounts, Path dataDir) {
+public record CheckpointMounts(Path fstab, Path mounts, Path dataDir, FileAccess files) {
     private static final Path ROOT = Path.of("/");
 
     /** With this machine's mount tables. */
-    public static CheckpointMounts of(Path dataDir) {
+    public static CheckpointMounts of(Path dataDir, FileAccess files) {
         return new CheckpointMounts(
                 Path.of("/etc/fstab"),
                 Path.of("/proc/self/mounts"),
-                dataDir.toAbsolutePath().normalize());
+                dataDir.toAbsolutePath().normalize(),
+                files);
     }
 
     /** Why the directory must not be used; empty = it may be. */
     public String problem(Path directory) {
         try {
             return directory.startsWith(dataDir) ? "" : inspect(directory);
+        } catch (AccessDeniedException closed) {
+            // Something is mounted there, and it may be open to the account that will use it.
+            return "";
         } catch (NotDirectoryException e) {
             return e.getFile() + " is not a directory";
         } catch (IOException e) {
@@ -44,12 +48,12 @@ public record CheckpointMounts(Path fstab, Path mounts, Path dataDir) {
 
     private String inspect(Path directory) throws IOException {
         Path existing = directory;
-        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+        while (!files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
             existing = Objects.requireNonNull(existing.getParent());
         }
         // Before the table is read: entering a directory triggers an automount.
         boolean empty = isEmpty(existing);
-        Path real = existing.toRealPath().resolve(existing.relativize(directory));
+        Path real = files.realPath(existing).resolve(existing.relativize(directory));
         List<Path> mounted = mountPointsAbove(real, mounts);
         Path seen = dataDir.resolve("checkpoint-mounts");
         for (Path table : List.of(fstab, seen)) {
@@ -83,9 +87,9 @@ public record CheckpointMounts(Path fstab, Path mounts, Path dataDir) {
         }
     }
 
-    private static boolean isEmpty(Path directory) throws IOException {
-        try (DirectoryStream<Path> entries = CheckpointDirectory.list(directory)) {
-            return !entries.iterator().hasNext();
+    private boolean isEmpty(Path directory) throws IOException {
+        try {
+            return files.list(directory, 1).isEmpty();
         } catch (AccessDeniedException searchOnly) {
             return false;
         }

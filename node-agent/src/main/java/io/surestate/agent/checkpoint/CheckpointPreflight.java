@@ -1,5 +1,6 @@
 package io.surestate.agent.checkpoint;
 
+import io.surestate.agent.files.FileAccess;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,9 +18,9 @@ public final class CheckpointPreflight {
      *
      * @throws IOException saying what is missing
      */
-    public static void check(DesiredTask task, CheckpointDirectory directory, Path root, Path dataDir)
+    public static void check(DesiredTask task, CheckpointDirectory directory, Path root, Path dataDir, FileAccess files)
             throws IOException {
-        String problem = CheckpointMounts.of(dataDir).problem(root);
+        String problem = CheckpointMounts.of(dataDir, files).problem(root);
         if (!problem.isEmpty()) {
             throw new IOException("checkpoint directory: " + problem);
         }
@@ -27,7 +28,7 @@ public final class CheckpointPreflight {
         if (step == 0) {
             return;
         }
-        if (!directory.canResume(step, task.getGroup().getMinCount())) {
+        if (!directory.canResume(step, task.getGroup().getMinCount(), files)) {
             throw new IOException("checkpoint step " + step + " is not visible on this node (expected: "
                     + directory.path().resolve(Long.toString(step)) + ", on a shared file system)");
         }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks a task's leading process for checkpoints by a signal: at the policy's interval, and before a planned stop, which then waits for a newer step. A process
- * that does not catch the signal, which would end it, is not asked. Agent thread only; times in milliseconds on the boot clock.
+ * that does not catch the signal, which would end it, is not asked. Not thread-safe; times in milliseconds on the boot clock.
  */
 public final class CheckpointSignal {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointSignal.class);
@@ -99,10 +99,7 @@ public final class CheckpointSignal {
 
     /** The task's program. The OCI runtime, which leads the task, catches every signal, whatever the program does with it. */
     private static long within(ProcessId runtime, ProcessTable table) {
-        List<Long> descendants = ProcessHandle.of(runtime.pid()).stream()
-                .flatMap(ProcessHandle::descendants)
-                .flatMap(process -> table.identify(process.pid()).stream())
-                .sorted(ProcessId.OLDEST_FIRST)
+        List<Long> descendants = table.scan().descendants(runtime.pid()).stream()
                 .map(ProcessId::pid)
                 .toList();
         return ContainerProcesses.among(descendants, table)

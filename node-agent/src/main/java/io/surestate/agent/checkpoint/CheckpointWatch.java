@@ -1,30 +1,47 @@
 package io.surestate.agent.checkpoint;
 
+import io.surestate.agent.files.FileAccess;
+import io.surestate.agent.files.FileHelpers;
+import io.surestate.agent.host.Account;
 import io.surestate.api.limits.AgentLimits;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest checkpoint of one member, looked up on another thread. Called on the agent thread.
+ * The newest checkpoint of one member, looked up on another thread. Thread-safe.
  *
- * <p>Checkpoints may lie on a shared file system that hangs; heartbeats must not hang with it.
+ * <p>Checkpoints may lie on a shared file system that hangs; the supervision of the task must not hang with it.
  */
 public final class CheckpointWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWatch.class);
 
     private final CheckpointDirectory directory;
     private final Executor files;
+    private final Supplier<CompletableFuture<Optional<Account>>> owner;
+    private final FileHelpers helpers;
+    private volatile Optional<FileAccess> access = Optional.empty();
+    private volatile String lastProblem = "";
     private final AtomicBoolean polling = new AtomicBoolean();
     private final AtomicLong newest = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
     private volatile List<Long> kept = List.of();
 
-    public CheckpointWatch(CheckpointDirectory directory, Executor files) {
+    /** Takes a lookup of the task's account, which is repeated until it has answered once. */
+    public CheckpointWatch(
+            CheckpointDirectory directory,
+            Supplier<CompletableFuture<Optional<Account>>> owner,
+            FileHelpers helpers,
+            Executor files) {
+        this.owner = owner;
+        this.helpers = helpers;
         this.directory = directory;
         this.files = files;
     }
@@ -36,19 +53,34 @@ public final class CheckpointWatch {
         }
         files.execute(() -> {
             try {
-                List<Long> steps = directory.steps().stream().sorted().toList();
+                List<Long> steps = directory.steps(access()).stream().sorted().toList();
                 kept = steps.stream()
                         .skip(Math.max(0, steps.size() - AgentLimits.KEPT_STEPS_MAX))
                         .toList();
                 newest.accumulateAndGet(steps.isEmpty() ? 0 : steps.get(steps.size() - 1), Math::max);
+                lastProblem = "";
             } catch (IOException e) {
-                LOG.warn("Cannot read checkpoints in {}: {}", directory.path(), e.toString());
+                if (!e.toString().equals(lastProblem)) {
+                    lastProblem = e.toString();
+                    LOG.warn("Cannot read checkpoints in {}: {}", directory.path(), lastProblem);
+                }
             } finally {
                 polls.incrementAndGet();
                 polling.set(false);
             }
         });
         return true;
+    }
+
+    private FileAccess access() {
+        if (access.isEmpty()) {
+            // While the account is unknown, the agent's own rights suffice unless root is squashed.
+            access = owner.get()
+                    .thenApply(account -> Optional.<FileAccess>of(helpers.forTask(account)))
+                    .exceptionally(unknown -> Optional.empty())
+                    .join();
+        }
+        return access.orElseGet(helpers::asAgent);
     }
 
     /** The number of completed polls. */

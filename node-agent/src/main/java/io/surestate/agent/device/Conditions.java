@@ -51,6 +51,15 @@ final class Conditions {
         }
     }
 
+    /** Clears at once the conditions with this prefix that are not among the given ones, and observes those. */
+    void observedAll(String prefix, Map<String, String> reasons) {
+        states.keySet().stream()
+                .filter(name -> name.startsWith(prefix) && !reasons.containsKey(name))
+                .toList()
+                .forEach(this::clear);
+        reasons.forEach(this::observed);
+    }
+
     /** Clears a condition at once. */
     void clear(String name) {
         if (states.remove(name) != null) {

@@ -40,8 +40,8 @@ final class DaemonProcess {
     }
 
     private boolean isDaemon(long pid) {
-        return ProcessStat.read(proc, pid)
-                .filter(stat -> stat.isLive() && stat.name().equals(name))
-                .isPresent();
+
+        return ProcessStat.nameOf(proc, pid).equals(name)
+                && ProcessStat.ofDaemon(proc, pid).filter(ProcessStat::isLive).isPresent();
     }
 }

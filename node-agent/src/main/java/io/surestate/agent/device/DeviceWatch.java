@@ -107,6 +107,12 @@ public final class DeviceWatch {
         snapshot = compose();
     }
 
+    /** Sets all conditions whose names have this prefix, given the reason of each. */
+    public synchronized void setConditions(String prefix, Map<String, String> reasons) {
+        conditions.observedAll(prefix, reasons);
+        snapshot = compose();
+    }
+
     /**
      * Sets device faults found outside the sources, such as Xid errors.
      *

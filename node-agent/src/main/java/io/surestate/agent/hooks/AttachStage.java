@@ -2,6 +2,7 @@ package io.surestate.agent.hooks;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
+import io.surestate.agent.host.Futures;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Peers;
 import io.surestate.agent.stage.Preparation;
@@ -105,7 +106,7 @@ public final class AttachStage implements TaskStage {
         if (!attachment.attach.isDone()) {
             return new Preparation.Waiting("the attach hook");
         }
-        String error = attachment.attach.join().failure();
+        String error = Futures.resultNow(attachment.attach).failure();
         attachment.reusable = error.isEmpty();
         if (error.isEmpty()) {
             return Preparation.READY;
@@ -172,7 +173,7 @@ public final class AttachStage implements TaskStage {
             attachment.detach = Optional.of(attacher.detach(attachment.task));
         }
         Optional<Hook.Result> result =
-                attachment.detach.filter(CompletableFuture::isDone).map(CompletableFuture::join);
+                attachment.detach.filter(CompletableFuture::isDone).map(Futures::resultNow);
         if (result.isPresent()) {
             attachment.detachError = result.get().failure();
             attachment.detached = result.get().passed();

@@ -1,5 +1,6 @@
 package io.surestate.agent.hooks;
 
+import io.surestate.agent.host.Futures;
 import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.HookKind;
 import io.surestate.daemon.Hook;
@@ -52,7 +53,7 @@ public final class HealthChecks {
             state.running.filter(CompletableFuture::isDone).ifPresent(done -> {
                 state.running = Optional.empty();
                 state.dueMillis = nowMillis + state.check.interval().toMillis();
-                record(state, done.join());
+                record(state, Futures.resultNow(done));
             });
             if (!paused && state.running.isEmpty() && nowMillis >= state.dueMillis) {
                 state.running = Optional.of(host.submit(() -> run(state.check, nowMillis)));

@@ -3,6 +3,7 @@ package io.surestate.agent.hooks;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.hooks.JobRun.Phase;
+import io.surestate.agent.host.Futures;
 import io.surestate.agent.stage.Peers;
 import io.surestate.agent.stage.Preparation;
 import io.surestate.agent.stage.RecoveredTask;
@@ -148,7 +149,7 @@ final class PrologStage implements TaskStage {
 
     private void advance(JobRun run) {
         if (run.phase == Phase.PROLOG && run.hook.isDone()) {
-            prologEnded(run, run.hook.join().failure());
+            prologEnded(run, Futures.resultNow(run.hook).failure());
         }
         if (run.phase == Phase.OPEN && (!run.prologError.isEmpty() || run.allEnded())) {
             run.hook = scripts.epilog(run);
@@ -158,7 +159,7 @@ final class PrologStage implements TaskStage {
         if (run.phase == Phase.EPILOG
                 && run.hook.isDone()
                 && (run.prologError.isEmpty() || node.cordons().isPresent())) {
-            epilogEnded(run, run.hook.join().failure());
+            epilogEnded(run, Futures.resultNow(run.hook).failure());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.surestate.agent.hooks;
 
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.agent.host.Futures;
 import io.surestate.api.HookFailures;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.RepairOrder;
@@ -99,7 +100,7 @@ public final class Repairs {
     }
 
     void poll(long nowMillis) {
-        running.filter(CompletableFuture::isDone).map(CompletableFuture::join).ifPresent(result -> {
+        running.filter(CompletableFuture::isDone).map(Futures::resultNow).ifPresent(result -> {
             running = Optional.empty();
             // A shutdown signals the hook that asked for it.
             if ((result.passed() || result.signalled())

@@ -3,6 +3,7 @@ package io.surestate.agent.host;
 import io.surestate.api.Names;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 
@@ -65,5 +66,11 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
 
     private static TaskDeniedException denied(String field, String value, String expected) {
         return new TaskDeniedException(Names.message(field, value, expected));
+    }
+
+    /** Returns whether several principals or tenants have this account, so that file modes do not keep them apart. */
+    public boolean isShared(String account) {
+        return Collections.frequency(byPrincipal.values(), account) + Collections.frequency(byTenant.values(), account)
+                > 1;
     }
 }

@@ -7,6 +7,7 @@ import io.surestate.agent.host.Accounts;
 import io.surestate.agent.oci.AccountFiles;
 import io.surestate.agent.oci.ContainerCgroup;
 import io.surestate.agent.oci.ContainerOptions;
+import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.oci.RootFs;
 import io.surestate.agent.stage.Launch;
@@ -39,7 +40,7 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
      * @param environment all that a container gets, made of its group and of what its image comes with
      * @param directories of the task's own, at the same paths within; the working directory first
      * @param cgroup empty = the runtime's choice
-     * @param pins empty for anonymous jobs
+     * @param pins has the sources of mounts
      * @param launch has what the stages add
      */
     record Start(
@@ -50,7 +51,7 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
             List<Path> directories,
             GrantedDevices devices,
             Optional<ContainerCgroup> cgroup,
-            Optional<PinnedSources> pins,
+            PinnedSources pins,
             Launch launch) {}
 
     static ContainerBundle main(TaskDirectory directory, int position) {
@@ -78,8 +79,14 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
         TaskGroup group = withImageEnv(image.process().applyTo(requested), image);
         Path work = start.directories().get(0);
         String home = work.toString();
-        List<Mount> all = new ArrayList<>(
-                AccountFiles.write(image.directory(), path, start.user(), start.groupName(), start.account(), home));
+        List<Mount> all = new ArrayList<>(AccountFiles.write(
+                image.directory(),
+                start.pins().accountFiles(),
+                path,
+                start.user(),
+                start.groupName(),
+                start.account(),
+                home));
         all.addAll(mounts);
         Map<String, String> variables = new LinkedHashMap<>(start.environment().apply(group, image.environment()));
         Launch.Container added = start.launch().container(position);
@@ -96,6 +103,11 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
                         group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
                         start.cgroup())
                 .json();
+        Optional<Path> workingDir =
+                new ContainerPrograms(spec, image.directory(), start.pins().files()).workingDirectory();
+        if (workingDir.isPresent() && start.pins().isClosedToRoot(workingDir.get())) {
+            ContainerSpec.enterDirectoryAsAccount(spec);
+        }
         options.applyTo(spec, start.devices());
         Path config = path.resolve("config.json");
         Files.deleteIfExists(config);

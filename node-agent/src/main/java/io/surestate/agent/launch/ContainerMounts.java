@@ -15,14 +15,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The bind mounts of a task's containers, with the sources as the runtime must be given them. Not thread-safe. */
 final class ContainerMounts {
     private final AllowedDirectories allowed;
     private final TaskGroup group;
-    private final Optional<PinnedSources> pins;
+    private final PinnedSources pins;
 
     /** Those of every container. */
     private final List<Mount> common = new ArrayList<>();
@@ -43,7 +42,7 @@ final class ContainerMounts {
             emptyDirs.put(target, source);
         }
         for (Path own : start.directories()) {
-            common.add(mount(pins.isPresent() ? pins.get().pinTaskDirectory(own) : own, own.toString(), false));
+            common.add(mount(pins.pinTaskDirectory(own), own.toString(), false));
         }
         if (group.getNetwork() != NetworkMode.NETWORK_MODE_NONE) {
             Stream.of("/etc/resolv.conf", "/etc/hosts")
@@ -86,14 +85,14 @@ final class ContainerMounts {
 
     private Path onNode(String source) throws IOException {
         Path path = Path.of(source);
-        if (!Files.exists(path)) {
+        if (!pins.files().exists(path)) {
             throw new ImageException(Names.message("mounts.source", source, "a directory or file on this node"));
         }
-        Path real = path.toRealPath();
-        if (!allowed.hold(real)) {
+        Path real = pins.files().realPath(path);
+        if (!allowed.hold(real, pins.files())) {
             throw new ImageException(Names.message(
                     "mounts.source", source, "below one of drivers.mounts of this node's agent: " + allowed));
         }
-        return pins.isPresent() ? pins.get().pin("mounts.source", real) : real;
+        return pins.pin("mounts.source", real);
     }
 }

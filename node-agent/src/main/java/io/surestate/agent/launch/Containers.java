@@ -62,7 +62,9 @@ public record Containers(
         String program = main.write(group, image, sources.ofTask(), start, options);
         List<String> run = run(main, image, directory, start.pins(), canKeepContainers());
         if (group.getInitContainersCount() == 0) {
-            int refusal = new ContainerPrograms(directory.bundle(), image.directory()).exitCodeOf(program);
+            int refusal = new ContainerPrograms(
+                            directory.bundle(), image.directory(), start.pins().files())
+                    .exitCodeOf(program);
             return refusal == 0 ? run : List.of("sh", "-c", REFUSAL, "sh", program, Integer.toString(refusal));
         }
         Map<String, List<String>> inits = new LinkedHashMap<>();
@@ -76,13 +78,13 @@ public record Containers(
         return List.of("sh", "-c", inOrder(inits, run, directory));
     }
 
-    private RootFs image(String reference, TaskDirectory directory, Optional<PinnedSources> pins) throws IOException {
+    private RootFs image(String reference, TaskDirectory directory, PinnedSources pins) throws IOException {
         ImageStore.Use use = digest -> Files.writeString(
                 directory.image(), digest + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         Optional<ImageName> local = ImageName.parse(reference);
         RootFs image = local.isEmpty()
                 ? pulls.require(directory.id(), reference)
-                : images.resolve(local.get(), pins.isPresent() ? pins.get()::checkLayout : layout -> {}, use);
+                : images.resolve(local.get(), pins.files(), pins::checkLayout, use);
         if (local.isEmpty() || image.digest().isEmpty()) {
             use.record(image.digest());
         }
@@ -91,14 +93,14 @@ public record Containers(
 
     /** All containers of a task have its id, since they run one after another. */
     private List<String> run(
-            ContainerBundle bundle, RootFs image, TaskDirectory directory, Optional<PinnedSources> pins, boolean keep)
+            ContainerBundle bundle, RootFs image, TaskDirectory directory, PinnedSources pins, boolean keep)
             throws IOException {
-        boolean pinned = pins.isPresent() && image.digest().isEmpty();
-        String lower = (pinned ? pins.get().pin("image", image.directory()) : image.directory()).toString();
+        String lower = (image.digest().isEmpty() ? pins.pin("image", image.directory()) : image.directory()).toString();
         if (lower.matches(".*[,:\\\\].*")) {
             throw new ImageException(Names.message("image", lower, "a path without comma, colon and backslash"));
         }
-        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", OVERLAY, "sh", lower));
+        List<String> command = new ArrayList<>(
+                List.of("unshare", "--mount", "--propagation", "slave", "sh", "-c", OVERLAY, "sh", lower));
         Stream.of(bundle.upper(), bundle.overlayWork(), bundle.rootfs(), runtime)
                 .forEach(path -> command.add(path.toString()));
         command.addAll(List.of(

@@ -2,6 +2,7 @@ package io.surestate.agent.launch;
 
 import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.device.MpsDaemon;
+import io.surestate.agent.files.SharedFileSystems;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param mps enforces shares of GPUs; empty = they are not enforced
  * @param masterPorts where rank 0 of a gang may listen
  * @param servers of the cluster
+ * @param shares reaches the paths of users
  */
 public record DriverSettings(
         Path tasksDir,
@@ -49,7 +51,8 @@ public record DriverSettings(
         Optional<MpsDaemon> mps,
         PortRange masterPorts,
         List<String> servers,
-        RetentionPolicy retention) {
+        RetentionPolicy retention,
+        SharedFileSystems shares) {
     public DriverSettings {
         servers = List.copyOf(servers);
     }

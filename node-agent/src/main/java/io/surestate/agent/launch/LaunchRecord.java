@@ -8,7 +8,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The progress of a launch, as recorded on disk line by line.
@@ -22,6 +24,7 @@ import java.util.Optional;
  * @param cpuMillis of the ended program and the processes that it waited for; 0 = unknown
  * @param unwritten is {@code stdout} or {@code stderr} if the file of that stream refused a write
  * @param duringShutdown whether the machine was shutting down when the program ended
+ * @param copiers write its output files
  */
 public record LaunchRecord(
         Optional<ProcessId> launcher,
@@ -32,9 +35,19 @@ public record LaunchRecord(
         boolean inSubmitDirectory,
         long cpuMillis,
         Optional<String> unwritten,
-        boolean duringShutdown) {
+        boolean duringShutdown,
+        List<ProcessId> copiers) {
     public static final LaunchRecord NONE = new LaunchRecord(
-            Optional.empty(), Optional.empty(), Optional.empty(), false, "", false, 0, Optional.empty(), false);
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            "",
+            false,
+            0,
+            Optional.empty(),
+            false,
+            List.of());
 
     /** Reads the claim that a launcher won; nothing is known from one that nobody or an agent won. */
     public static LaunchRecord read(Path claim) throws IOException {
@@ -60,7 +73,10 @@ public record LaunchRecord(
                         .map(Long::valueOf)
                         .orElse(0L),
                 line(whole, "unwritten "),
-                line(whole, "shutdown").isPresent());
+                line(whole, "shutdown").isPresent(),
+                Stream.of("stdout-copier ", "stderr-copier ")
+                        .flatMap(role -> line(whole, role).flatMap(ProcessId::parse).stream())
+                        .toList());
     }
 
     /** Its launcher, while that is busy with it. */

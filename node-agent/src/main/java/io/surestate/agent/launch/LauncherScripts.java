@@ -14,6 +14,8 @@ public final class LauncherScripts {
     private static final List<String> PARTS = List.of(
             "sandbox.pl",
             "image-mount.pl",
+            "checkpoints.pl",
+            "user-files.pl",
             "launcher-common.pl",
             "launcher-exec.pl",
             "launcher-task.pl",

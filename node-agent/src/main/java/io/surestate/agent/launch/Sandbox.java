@@ -2,8 +2,9 @@ package io.surestate.agent.launch;
 
 import io.surestate.agent.checkpoint.CheckpointMounts;
 import io.surestate.agent.environment.HostFiles;
+import io.surestate.agent.files.FileAccess;
+import io.surestate.agent.files.MountTable;
 import io.surestate.agent.host.Account;
-import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.imex.ImexDevices;
@@ -11,17 +12,15 @@ import io.surestate.agent.secret.SecretStore;
 import io.surestate.api.Names;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +33,18 @@ final class Sandbox {
     /** An account's service manager would start processes outside the sandbox. */
     private static final Path LOGIN_SESSIONS = Path.of("/run/user");
 
-    private static final Program.Bounds HELPER_BOUNDS = Program.Bounds.ofSystem(Duration.ofMinutes(1));
-
     private final DriverSettings settings;
     private final SandboxPolicy policy;
     private final DesiredTask task;
     private final TaskDirectory directory;
     private final Account account;
+    private final FileAccess files;
+
+    /** Is the shared file system of {@code checkpointDir}, if the task can start without it. */
+    private final Optional<MountTable.Share> optionalShare;
+
+    /** Says whether that file system hangs, so that nothing on it may be touched. */
+    private final boolean outage;
 
     /** @throws TaskDeniedException if this node cannot isolate the task */
     Sandbox(DriverSettings settings, DesiredTask task, TaskDirectory directory, Account account) throws IOException {
@@ -49,6 +53,11 @@ final class Sandbox {
         this.task = task;
         this.directory = directory;
         this.account = account;
+        this.files = settings.shares().helpers().forTask(Optional.of(account));
+        this.optionalShare = settings.shares()
+                .unneededCheckpointShare(task)
+                .filter(share -> !settings.dataDir().startsWith(share.mountPoint()));
+        this.outage = optionalShare.isPresent() && !settings.shares().checkpointDirAnswers();
         if (policy.isolate() && !settings.tools().privileged()) {
             throw new TaskDeniedException(
                     "drivers.isolateJobs: true (expected: false, as this node's agent is not root)");
@@ -74,8 +83,8 @@ final class Sandbox {
                 policy.credentials().get().write(task, hostFiles.directory(), account);
             }
         }
-        if (task.hasCheckpoint()) {
-            prepareCheckpoints();
+        if (task.hasCheckpoint() && !settings.usesDefaultCheckpoints(task)) {
+            checkCheckpointBase();
         }
         if (settings.tools().privileged()) {
             account.own(directory.work());
@@ -86,52 +95,17 @@ final class Sandbox {
         return !task.getGroup().getImage().isEmpty();
     }
 
-    private void prepareCheckpoints() throws IOException {
+    private void checkCheckpointBase() throws IOException {
         Path base = settings.checkpointBase(task);
-        if (settings.usesDefaultCheckpoints(task)) {
-            createTenantCheckpoints();
-        } else if (isBelow(realPath(base), hidden()) || (policy.isolate() && !hasImage() && isPrivate(base))) {
+        if (isBelow(files.resolve(base), hidden()) || (policy.isolate() && !hasImage() && isPrivate(base))) {
             throw new TaskDeniedException(Names.message(
                     "checkpoint.where", base.toString(), "outside temporary directories and those of the agent"));
-        }
-        Program.Result result = new Program("perl", HELPER_BOUNDS)
-                .run(List.of(
-                        settings.scriptsDir().resolve(Spawner.LAUNCHER).toString(),
-                        "checkpoints",
-                        account.ids(),
-                        settings.usesDefaultCheckpoints(task) ? "agent" : "account",
-                        base.toString(),
-                        DriverSettings.checkpointMember(task).toString(),
-                        Long.toString(task.getResumeStep()),
-                        Integer.toString(task.getAllocation().getTask().getAttempt())));
-        if (!(result instanceof Program.Output)) {
-            String printed = result instanceof Program.Failed failed
-                    ? failed.printed().text().strip()
-                    : "";
-            throw new IOException("checkpoint directory: " + (printed.isEmpty() ? base : printed)
-                    + " (expected: writable by account " + account.name() + ")");
         }
     }
 
     private boolean isPrivate(Path path) throws IOException {
-        return (isBelow(path, PRIVATE) || isBelow(realPath(path), PRIVATE))
-                && !isBelow(realPath(path), shared(List.of()));
-    }
-
-    private Path createTenantCheckpoints() throws IOException {
-        Path own = settings.tenantCheckpoints().resolve(task.getTenant());
-        for (Path level : List.of(settings.tenantCheckpoints(), own)) {
-            if (!Files.exists(level, LinkOption.NOFOLLOW_LINKS)) {
-                TaskDirectory.letPass(level);
-            }
-            if (Files.isSymbolicLink(level)
-                    || Accounts.Numbers.of(level).uid()
-                            != Accounts.Numbers.of(directory.path()).uid()) {
-                throw new IOException(
-                        "checkpoint directory: " + level + " (expected: a directory that the agent owns)");
-            }
-        }
-        return own;
+        return (isBelow(path, PRIVATE) || isBelow(files.resolve(path), PRIVATE))
+                && !isBelow(files.resolve(path), shared(List.of()));
     }
 
     /** The launcher's instructions for a task without an image. */
@@ -149,9 +123,10 @@ final class Sandbox {
                     .toList();
             add(fields, "private", own);
             add(fields, "share", shared(mps.mounts()));
-            add(fields, "expose", exposed());
+            add(fields, "expose", List.of(settings.scriptsDir(), directory.work()));
+            addTenantCheckpoints(fields);
             add(fields, "expose", inDataDir(volumes));
-            List<Path> hidden = hidden();
+            List<Path> hidden = hiddenOnNode();
             // A private directory hides it already.
             SecretStore.base().filter(base -> isBelow(base, own)).ifPresent(hidden::remove);
             add(fields, "hide", hidden);
@@ -164,20 +139,36 @@ final class Sandbox {
     }
 
     private List<Path> shared(List<Path> more) {
+
         return Stream.concat(policy.shared().stream(), more.stream())
                 .filter(path -> isBelow(path, PRIVATE) && !PRIVATE.contains(path) && Files.isDirectory(path))
                 .distinct()
                 .toList();
     }
 
-    private List<Path> exposed() {
-        List<Path> paths = new ArrayList<>(List.of(settings.scriptsDir(), directory.work()));
+    /** Shows the task the checkpoints of its own tenant, and no others. In an outage, the launcher can only cover their whole file system. */
+    private void addTenantCheckpoints(List<LaunchPlan.Field> fields) throws IOException {
+        if (!outage) {
+            add(fields, optionalShare.isPresent() ? "tenant" : "expose", ownTenantCheckpoints());
+            add(fields, optionalShare.isPresent() ? "tenants" : "hide", List.of(tenantCheckpoints()));
+        }
+        if (optionalShare.isPresent() && policy.accounts().isShared(account.name())) {
+            Path mountPoint = optionalShare.get().mountPoint();
+            add(fields, "cover", List.of(mountPoint));
+            if (outage) {
+                fields.add(
+                        new LaunchPlan.Field("warning", mountPoint + " does not answer, and is closed to this task"));
+            }
+        }
+    }
+
+    private List<Path> ownTenantCheckpoints() {
         // Also without checkpoints of its own: only a directory that exists can be hidden.
         try {
-            if (CheckpointMounts.of(settings.dataDir())
+            if (CheckpointMounts.of(settings.dataDir(), files)
                     .problem(settings.checkpointDir())
                     .isEmpty()) {
-                paths.add(createTenantCheckpoints());
+                return List.of(CheckpointSetup.createTenantDirectory(settings, task));
             }
         } catch (IOException e) {
             LOG.warn(
@@ -186,7 +177,7 @@ final class Sandbox {
                     directory.id(),
                     e.toString());
         }
-        return paths;
+        return List.of();
     }
 
     /** An attach hook mounts a volume in the data directory so that only its task sees it. */
@@ -196,11 +187,25 @@ final class Sandbox {
                 .toList();
     }
 
+    private Path tenantCheckpoints() throws IOException {
+        return outage
+                ? optionalShare
+                        .orElseThrow()
+                        .resolved()
+                        .resolve(settings.tenantCheckpoints().getFileName())
+                : files.resolve(settings.tenantCheckpoints());
+    }
+
     private List<Path> hidden() throws IOException {
-        List<Path> paths = new ArrayList<>(
-                List.of(LOGIN_SESSIONS, realPath(settings.tenantCheckpoints()), realPath(settings.dataDir())));
+        return Stream.concat(Stream.of(tenantCheckpoints()), hiddenOnNode().stream())
+                .toList();
+    }
+
+    private List<Path> hiddenOnNode() throws IOException {
+        List<Path> paths =
+                new ArrayList<>(List.of(LOGIN_SESSIONS, FileAccess.local().resolve(settings.dataDir())));
         for (Path secret : policy.secrets()) {
-            paths.add(realPath(secret));
+            paths.add(FileAccess.local().resolve(secret));
         }
         SecretStore.base().ifPresent(paths::add);
         return paths;
@@ -213,13 +218,13 @@ final class Sandbox {
             Path base = settings.checkpointBase(task);
             Path member = DriverSettings.checkpointMember(task);
             // Links below the base are the job's, and must not be resolved.
-            trusted.put(base.resolve(member), base.toRealPath().resolve(member));
+            trusted.put(base.resolve(member), files.realPath(base).resolve(member));
         }
         trusted.put(directory.work(), directory.work().toRealPath());
         for (Path volume : inDataDir(volumes)) {
             trusted.put(volume, volume.toRealPath());
         }
-        return new PinnedSources(directory.bundle().resolve("pinned"), account, hidden(), trusted);
+        return PinnedSources.confined(directory, account, settings.shares().helpers(), hidden(), trusted);
     }
 
     private static void add(List<LaunchPlan.Field> fields, String kind, List<Path> paths) {
@@ -228,14 +233,5 @@ final class Sandbox {
 
     private static boolean isBelow(Path path, List<Path> directories) {
         return directories.stream().anyMatch(path::startsWith);
-    }
-
-    /** Resolves links as far as the path exists. */
-    private static Path realPath(Path path) throws IOException {
-        Path parent = path.getParent();
-        Path known = parent == null || Files.exists(path)
-                ? path
-                : realPath(parent).resolve(path.getFileName()).normalize();
-        return Files.exists(known) ? known.toRealPath() : known;
     }
 }

@@ -1,10 +1,10 @@
 package io.surestate.agent.launch;
 
+import io.surestate.agent.host.Account;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.oci.ContainerDrivers;
 import io.surestate.agent.oci.DriverFields;
 import io.surestate.agent.oci.ImageException;
-import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.oci.RootFs;
 import io.surestate.api.ImageName;
 import io.surestate.api.ImageReference;
@@ -67,16 +67,18 @@ public record StepImages(DriverSettings settings, ContainerDrivers drivers, long
                         "not a squashfs file, and this node's agent has no OCI runtime or does not run as root"));
         Optional<ImageName> local = ImageName.parse(image);
         if (local.isPresent()) {
-            ImageStore.LayoutCheck access = task.getPrincipal().isEmpty()
-                    ? layout -> {}
-                    : new Sandbox(
-                                    settings,
-                                    task,
-                                    directory,
-                                    TaskAccount.lookUp(settings, task).account().orElseThrow())
-                            .containerSources(List.of())::checkLayout;
-            return Optional.of(
-                    containers.images().resolve(local.get(), access, digest -> recordUse(directory, digest)));
+            Optional<Account> account = TaskAccount.lookUp(settings, task).account();
+            PinnedSources sources = task.getPrincipal().isEmpty()
+                    ? PinnedSources.anonymous(
+                            directory, account, settings.shares().helpers())
+                    : new Sandbox(settings, task, directory, account.orElseThrow()).containerSources(List.of());
+            return Optional.of(containers
+                    .images()
+                    .resolve(
+                            local.get(),
+                            sources.files(),
+                            sources::checkLayout,
+                            digest -> recordUse(directory, digest)));
         }
         ImageReference reference = ImageReference.parse(image).orElseThrow(() -> new ImageException("malformed"));
         Optional<RootFs> root = containers.pulls().pullForStep(task, reference);

@@ -24,12 +24,7 @@ public record TaskAccount(Optional<Account> account, String groupName) {
      * @throws IOException if this node has no account for the task, or the name service fails
      */
     public static TaskAccount lookUp(DriverSettings settings, DesiredTask task) throws IOException {
-        boolean isAnonymous = task.getPrincipal().isEmpty();
-        Optional<Account> account = (isAnonymous
-                        ? settings.accounts().find(task.getGroup().getUser())
-                        : Optional.of(settings.sandbox().accounts().resolve(task)))
-                .map(own ->
-                        isAnonymous || settings.tools().privileged() ? own.withRequestedGroup(task.getGroup()) : own);
+        Optional<Account> account = find(settings, task);
         if (task.hasRequiredMembers() && settings.tools().privileged() && account.isPresent()) {
             requireMember(task, UnixAccount.of(account.get().uid()).groups());
         }
@@ -41,6 +36,16 @@ public record TaskAccount(Optional<Account> account, String groupName) {
                 : Integer.toUnsignedLong(
                         Accounts.Numbers.of(Path.of("/proc/self")).gid());
         return new TaskAccount(account, Account.groupName(gid));
+    }
+
+    /** Returns the task's account, whether or not it may still start tasks. It asks the name service, which may block. */
+    public static Optional<Account> find(DriverSettings settings, DesiredTask task) throws IOException {
+        boolean isAnonymous = task.getPrincipal().isEmpty();
+        return (isAnonymous
+                        ? settings.accounts().find(task.getGroup().getUser())
+                        : Optional.of(settings.sandbox().accounts().resolve(task)))
+                .map(own ->
+                        isAnonymous || settings.tools().privileged() ? own.withRequestedGroup(task.getGroup()) : own);
     }
 
     static void requireMember(DesiredTask task, List<String> groups) throws TaskDeniedException {

@@ -163,6 +163,11 @@ public record TaskDirectory(Path path) {
         return path.resolve("out-of-memory");
     }
 
+    /** Exists while the program has ended and its launcher waits for the writers of the output files. */
+    public Path flushingMark() {
+        return path.resolve("flushing");
+    }
+
     /** The signal that warns of the time limit was sent. */
     public Path warnedMark() {
         return path.resolve("warned");

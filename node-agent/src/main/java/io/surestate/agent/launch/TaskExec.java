@@ -2,8 +2,10 @@ package io.surestate.agent.launch;
 
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.oci.ContainerPrograms;
+import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Terminal;
 import java.io.IOException;
@@ -69,8 +71,12 @@ public final class TaskExec {
         environment.clear();
         environment.put("PATH", Tools.PATH);
         environment.put("SHELL", "/bin/sh");
+        DesiredTask task = start(directory).task();
         // Its processes belong to the task from the first moment on.
-        environment.put(ProcessTable.TOKEN, settings.token(start(directory).task()));
+        environment.put(ProcessTable.TOKEN, settings.token(task));
+        if (!task.getPrincipal().isEmpty() && !settings.shares().checkpointDirAnswers()) {
+            environment.put("SURESTATE_CHECKPOINT_DIR_HANGS", "1");
+        }
         return builder.start();
     }
 
@@ -93,11 +99,27 @@ public final class TaskExec {
             // The runtime sees the task's files where nobody else does.
             Path root = Path.of(
                     "/proc/" + leader.get().pid() + "/root" + directory.get().rootfs());
-            int refusal = new ContainerPrograms(directory.get().bundle(), root).exitCodeOf(start.getCommand(0));
+            int refusal = new ContainerPrograms(
+                            directory.get().bundle(),
+                            root,
+                            settings.shares().helpers().asAgent())
+                    .exitCodeOf(start.getCommand(0));
             return refusal == 0 ? exitCode : refusal;
         } catch (IOException unreadable) {
             return exitCode;
         }
+    }
+
+    /** Sends SIGTERM to a command and its descendants. */
+    public void terminate(Process command) {
+        table.scan().descendants(command.pid()).forEach(table::terminate);
+        command.destroy();
+    }
+
+    /** Sends SIGKILL to a command and its descendants. */
+    public void kill(Process command) {
+        table.scan().descendants(command.pid()).forEach(table::kill);
+        command.destroyForcibly();
     }
 
     private List<String> toPort(TaskDirectory directory, ProcessId leader, String port) throws IOException {
@@ -110,11 +132,9 @@ public final class TaskExec {
     }
 
     /** The first descendant of the runtime that has a PID namespace of its own. */
-    private static long containerProcess(ProcessId runtime) throws IOException {
+    private long containerProcess(ProcessId runtime) throws IOException {
         Path outside = Files.readSymbolicLink(Path.of("/proc/" + runtime.pid() + "/ns/pid"));
-        for (ProcessHandle process : ProcessHandle.of(runtime.pid()).stream()
-                .flatMap(ProcessHandle::descendants)
-                .toList()) {
+        for (ProcessId process : table.scan().descendants(runtime.pid())) {
             if (!Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/ns/pid"))
                     .equals(outside)) {
                 return process.pid();
@@ -143,6 +163,8 @@ public final class TaskExec {
                 "--root",
                 containers.state().toString(),
                 "exec"));
+        ContainerSpec.closedDirectory(ContainerSpec.read(directory.bundle()))
+                .ifPresent(closed -> words.addAll(List.of("--cwd", closed)));
         if (terminal) {
             words.add("--tty");
         }

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,22 +106,31 @@ public final class TaskStart {
     /**
      * Prepares and launches a task.
      *
+     * @param givenUp completes if the task ends before its launch
      * @throws IOException if it was not launched
      */
-    public void launch(
-            DesiredTask task, TaskAccount found, TaskDirectory directory, Optional<CheckpointDirectory> checkpoints)
+    public void launch(DesiredTask task, TaskAccount found, TaskDirectory directory, CompletableFuture<Void> givenUp)
             throws IOException {
+        Optional<CheckpointDirectory> checkpoints = settings.checkpoints(task);
         Optional<Sandbox> sandbox = task.getPrincipal().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         new Sandbox(settings, task, directory, found.account().orElseThrow()));
         Optional<Account> account = found.account()
                 .filter(own -> sandbox.isEmpty() || settings.tools().privileged());
+        CheckpointSetup setup = new CheckpointSetup(settings, task, account);
+        if (checkpoints.isPresent()) {
+            setup.check(checkpoints.get());
+        }
+        requireWanted(givenUp);
         MpsLimits mps = MpsLimits.of(task, settings.isolation().devices(task), account, settings);
         if (sandbox.isPresent()) {
             sandbox.get().prepare(hostFiles(directory));
         } else {
-            prepareAnonymous(task, directory, checkpoints, account);
+            prepareAnonymous(task, directory, account);
+        }
+        if (checkpoints.isPresent()) {
+            setup.prepare(directory, givenUp);
         }
         if (task.getGang().getMasterPort() == 0
                 && task.getGang().getTasks() > 1
@@ -151,11 +161,12 @@ public final class TaskStart {
                         mps.applyTo(
                                 environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps, launch.volumes()) : List.of())
-                : fromImage(launch, directory, checkpoints, mps, sandbox, user, found.groupName())
+                : fromImage(launch, directory, checkpoints, mps, sandbox, user, found)
                         .with(copierFields(launch, directory, account, mps, sandbox));
         List<LaunchPlan.Field> ofStages = launch.instructions().stream()
                 .map(instruction -> new LaunchPlan.Field(instruction.kind(), instruction.value()))
                 .toList();
+        requireWanted(givenUp);
         Journal.write(
                 directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
@@ -169,19 +180,16 @@ public final class TaskStart {
         spawner.launch(directory, settings.incarnation());
     }
 
-    private void prepareAnonymous(
-            DesiredTask task,
-            TaskDirectory directory,
-            Optional<CheckpointDirectory> checkpoints,
-            Optional<Account> account)
+    /** A start that has hung may go on long after its task was stopped and its directory removed. */
+    private static void requireWanted(CompletableFuture<Void> givenUp) throws IOException {
+        if (givenUp.isDone()) {
+            throw new IOException("the task was stopped");
+        }
+    }
+
+    private void prepareAnonymous(DesiredTask task, TaskDirectory directory, Optional<Account> account)
             throws IOException {
         directory.make();
-        if (checkpoints.isPresent()) {
-            checkpoints
-                    .get()
-                    .prepare(
-                            task.getResumeStep(), task.getAllocation().getTask().getAttempt());
-        }
         if (task.hasGang()) {
             hostFiles(directory).write(task.getGang());
             if (settings.sandbox().credentials().isPresent()) {
@@ -193,9 +201,6 @@ public final class TaskStart {
         }
         if (account.isPresent()) {
             account.get().own(directory.work());
-            if (checkpoints.isPresent()) {
-                account.get().own(checkpoints.get().path());
-            }
         }
     }
 
@@ -228,15 +233,17 @@ public final class TaskStart {
             MpsLimits mps,
             Optional<Sandbox> sandbox,
             String user,
-            String groupName)
+            TaskAccount found)
             throws IOException {
         DesiredTask task = launch.task();
         List<Path> directories = new ArrayList<>(List.of(directory.work()));
         checkpoints.ifPresent(published -> directories.add(published.path()));
         directories.addAll(mps.mounts());
         directories.addAll(launch.volumes());
-        Optional<PinnedSources> pins =
-                sandbox.isPresent() ? Optional.of(sandbox.get().containerSources(launch.volumes())) : Optional.empty();
+        PinnedSources pins = sandbox.isPresent()
+                ? sandbox.get().containerSources(launch.volumes())
+                : PinnedSources.anonymous(
+                        directory, found.account(), settings.shares().helpers());
         Accounts.Numbers account = Accounts.Numbers.of(directory.work());
         List<String> command = settings.containers()
                 .orElseThrow()
@@ -245,7 +252,7 @@ public final class TaskStart {
                         directory,
                         new ContainerBundle.Start(
                                 user,
-                                groupName,
+                                found.groupName(),
                                 account,
                                 (group, image) -> mps.applyTo(environment(
                                         task.toBuilder().setGroup(group).build(),
@@ -267,7 +274,7 @@ public final class TaskStart {
                 false,
                 Map.of("PATH", Tools.PATH, ProcessTable.TOKEN, settings.token(task)),
                 command,
-                pins.map(PinnedSources::fields).orElse(List.of()));
+                pins.fields());
     }
 
     /** The launcher of a container stays root, so its output files are written by a process like a task without an image. */

@@ -1,11 +1,13 @@
 package io.surestate.agent.oci;
 
+import io.surestate.agent.files.FileAccess;
 import io.surestate.agent.host.Accounts;
 import io.surestate.api.v1.Mount;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -36,19 +38,28 @@ public final class AccountFiles {
      * @return their mounts
      */
     public static List<Mount> write(
-            Path image, Path directory, String name, String group, Accounts.Numbers ids, String home)
+            Path image,
+            FileAccess asAccount,
+            Path directory,
+            String name,
+            String group,
+            Accounts.Numbers ids,
+            String home)
             throws IOException {
         List<Mount> mounts = new ArrayList<>();
         String entry = ids.uid() + ":" + ids.gid() + "::" + home.replaceAll("[:\n]", "_") + ":/bin/sh";
-        extend(image, directory.resolve("passwd"), name, ids.uid(), entry).ifPresent(mounts::add);
-        extend(image, directory.resolve("group"), group, ids.gid(), ids.gid() + ":")
+        extend(image, asAccount, directory.resolve("passwd"), name, ids.uid(), entry)
+                .ifPresent(mounts::add);
+        extend(image, asAccount, directory.resolve("group"), group, ids.gid(), ids.gid() + ":")
                 .ifPresent(mounts::add);
         return mounts;
     }
 
-    private static Optional<Mount> extend(Path image, Path copy, String name, int id, String rest) throws IOException {
+    private static Optional<Mount> extend(Path image, FileAccess asAccount, Path copy, String name, int id, String rest)
+            throws IOException {
         Path file = Objects.requireNonNull(copy.getFileName());
-        List<String> lines = new ArrayList<>(read(image, file).lines().toList());
+        List<String> lines =
+                new ArrayList<>(read(image, file, asAccount).lines().toList());
         if (lines.stream().anyMatch(line -> line.matches("[^:]*:[^:]*:" + id + ":.*"))) {
             return Optional.empty();
         }
@@ -65,7 +76,7 @@ public final class AccountFiles {
     }
 
     /** Follows no link: the agent is root, and the image is its user's. Empty if there is no such regular file. */
-    private static String read(Path image, Path file) throws IOException {
+    private static String read(Path image, Path file, FileAccess asAccount) throws IOException {
         try (DirectoryStream<Path> root = Files.newDirectoryStream(image);
                 SecureDirectoryStream<Path> etc = ((SecureDirectoryStream<Path>) root)
                         .newDirectoryStream(directory(image), LinkOption.NOFOLLOW_LINKS)) {
@@ -78,8 +89,23 @@ public final class AccountFiles {
                     etc.newByteChannel(file, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)))) {
                 return new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
             }
+        } catch (AccessDeniedException squashed) {
+            return readAsAccount(image.resolve("etc"), file, asAccount);
         } catch (FileSystemException absent) {
             return "";
+        }
+    }
+
+    private static String readAsAccount(Path etc, Path name, FileAccess files) throws IOException {
+        Path file = etc.resolve(name);
+        if (!files.isDirectory(etc, LinkOption.NOFOLLOW_LINKS)
+                || files.attributes(file, LinkOption.NOFOLLOW_LINKS)
+                        .filter(FileAccess.Attributes::isRegularFile)
+                        .isEmpty()) {
+            return "";
+        }
+        try (InputStream in = files.open(file)) {
+            return new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.surestate.agent.oci;
 
+import io.surestate.agent.files.FileAccess;
 import io.surestate.api.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param layout the layout's directory
  * @param digest {@code sha256:} and 64 hexadecimal digits
  */
-record Blob(Path layout, String digest) {
+record Blob(Path layout, String digest, FileAccess files) {
     private static final Pattern SHA256 = Pattern.compile("sha256:[0-9a-f]{64}");
 
     /** What is done with the content, before it is known to be the right one. */
@@ -40,7 +40,7 @@ record Blob(Path layout, String digest) {
     <T> T read(Use<T> use) throws IOException {
         MessageDigest sha256 = Checksums.sha256();
         T made;
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file()), sha256)) {
+        try (InputStream in = new DigestInputStream(files.open(file()), sha256)) {
             made = use.of(in);
             in.transferTo(java.io.OutputStream.nullOutputStream());
         } catch (NoSuchFileException e) {

@@ -1,18 +1,16 @@
 package io.surestate.agent.oci;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.agent.files.FileAccess;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Checks whether a program exists in a container, to give the shell's exit codes 126 and 127; an OCI runtime reports
@@ -27,10 +25,8 @@ public final class ContainerPrograms {
     /** What is only there while the container runs. */
     private static final List<Path> KERNEL = List.of(Path.of("/proc"), Path.of("/dev"), Path.of("/sys"));
 
-    private static final Set<PosixFilePermission> EXECUTE = Set.of(
-            PosixFilePermission.OWNER_EXECUTE, PosixFilePermission.GROUP_EXECUTE, PosixFilePermission.OTHERS_EXECUTE);
-
     private final Path root;
+    private final FileAccess files;
     private final Path directory;
     private final List<String> searched;
     /** Where on the node a directory or file comes from, by its path within. */
@@ -41,18 +37,22 @@ public final class ContainerPrograms {
      *
      * @param root its root file system, without what is mounted there
      */
-    public ContainerPrograms(Path bundle, Path root) throws IOException {
-        JsonNode spec =
-                new ObjectMapper().readTree(bundle.resolve("config.json").toFile());
+    public ContainerPrograms(Path bundle, Path root, FileAccess files) throws IOException {
+        this(ContainerSpec.read(bundle), root, files);
+    }
+
+    /** Takes the runtime configuration itself. */
+    public ContainerPrograms(JsonNode spec, Path root, FileAccess files) throws IOException {
         this.root = root;
-        this.directory = ROOT.resolve(spec.path("process").path("cwd").asText());
+        this.files = files;
+        this.directory = ROOT.resolve(ContainerSpec.workingDirectory(spec));
         this.searched = path(spec.path("process").path("env"));
         for (JsonNode mount : spec.path("mounts")) {
             if (mount.path("type").asText().equals("bind")) {
                 Path destination = Path.of(mount.path("destination").asText());
                 Path source = Path.of(mount.path("source").asText());
-                boolean pinned = source.startsWith(bundle) && Files.isSymbolicLink(source);
-                mounts.put(follow(destination).orElse(destination), pinned ? Files.readSymbolicLink(source) : source);
+                // A pinned source is a link until the launcher covers it.
+                mounts.put(follow(destination).orElse(destination), files.resolve(source));
             }
         }
     }
@@ -64,6 +64,13 @@ public final class ContainerPrograms {
             }
         }
         return List.of();
+    }
+
+    /** Returns where the working directory lies on the node, unless it is itself a mount or cannot be followed. */
+    public Optional<Path> workingDirectory() throws IOException {
+        return follow(directory)
+                .filter(within -> !within.equals(ROOT) && !mounts.containsKey(within))
+                .map(this::onNode);
     }
 
     /** 0 = it is there, or nothing is known against it; otherwise {@link #NOT_FOUND} or {@link #NOT_RUNNABLE}. */
@@ -87,17 +94,21 @@ public final class ContainerPrograms {
         if (within.isEmpty() || KERNEL.stream().anyMatch(within.get()::startsWith)) {
             return 0;
         }
-        Path file = onNode(within.get());
-        if (!Files.exists(file)) {
-            return NOT_FOUND;
-        }
-        boolean runnable = Files.isRegularFile(file)
-                && Files.getPosixFilePermissions(file).stream().anyMatch(EXECUTE::contains);
-        return runnable ? 0 : NOT_RUNNABLE;
+        return files.attributes(onNode(within.get()))
+                .map(file -> file.isExecutable() ? 0 : NOT_RUNNABLE)
+                .orElse(NOT_FOUND);
     }
 
-    /** The path within that no symbolic link is left in; empty = links lead round in a circle. */
+    /** The path within that no symbolic link is left in; empty = links lead round in a circle, or into what may not be seen. */
     private Optional<Path> follow(Path path) throws IOException {
+        try {
+            return followLinks(path);
+        } catch (AccessDeniedException closed) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Path> followLinks(Path path) throws IOException {
         Deque<String> left = new ArrayDeque<>(RootedPathResolver.parts(path.toString()));
         Path at = ROOT;
         int links = 0;
@@ -108,14 +119,14 @@ public final class ContainerPrograms {
                 continue;
             }
             Path next = at.resolve(part);
-            if (!Files.isSymbolicLink(onNode(next))) {
+            if (!files.isSymbolicLink(onNode(next))) {
                 at = next;
                 continue;
             }
             if (++links > LINKS_MAX) {
                 return Optional.empty();
             }
-            String target = Files.readSymbolicLink(onNode(next)).toString();
+            String target = files.readLink(onNode(next));
             at = target.startsWith("/") ? ROOT : at;
             List<String> steps = RootedPathResolver.parts(target);
             for (int i = steps.size() - 1; i >= 0; i--) {

@@ -1,10 +1,13 @@
 package io.surestate.agent.oci;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.api.v1.Mount;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -58,6 +61,8 @@ public record ContainerSpec(
             "/proc/timer_stats",
             "/sys/firmware");
 
+    private static final String DIRECTORY_ANNOTATION = "io.surestate.working-directory";
+
     private static final List<String> UNCHANGED =
             List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
@@ -70,6 +75,37 @@ public record ContainerSpec(
         mounts(spec.putArray("mounts"));
         linux(spec.putObject("linux"));
         return spec;
+    }
+
+    /**
+     * Lets the image's shell enter the working directory. The runtime would first look for it as root, and fail below a directory that
+     * a file server closes to root.
+     */
+    public static void enterDirectoryAsAccount(ObjectNode spec) {
+        String wanted = workingDirectory(spec);
+        spec.withObject("/annotations").put(DIRECTORY_ANNOTATION, wanted);
+        spec.withObject("/process").put("cwd", "/");
+        spec.withArray("/process/args")
+                .insert(0, "/bin/sh")
+                .insert(1, "-c")
+                .insert(2, "cd -- \"$0\" && exec \"$@\"")
+                .insert(3, wanted);
+    }
+
+    /** Returns the directory in which the program of a runtime configuration runs. */
+    static String workingDirectory(JsonNode spec) {
+        return closedDirectory(spec).orElse(spec.at("/process/cwd").asText());
+    }
+
+    /** Returns the working directory if the image's shell enters it. */
+    public static Optional<String> closedDirectory(JsonNode spec) {
+        return Optional.ofNullable(
+                spec.path("annotations").path(DIRECTORY_ANNOTATION).textValue());
+    }
+
+    /** Reads the runtime configuration of a bundle. */
+    public static JsonNode read(Path bundle) throws IOException {
+        return JSON.readTree(bundle.resolve("config.json").toFile());
     }
 
     private void process(ObjectNode process) {
@@ -106,7 +142,9 @@ public record ContainerSpec(
                     "bind",
                     mount.getSource(),
                     "rbind",
-                    "rprivate",
+
+                    // What an automounter mounts later must appear in the container too.
+                    "rslave",
                     "nosuid",
                     "nodev",
                     mount.getReadOnly() ? "ro" : "rw");

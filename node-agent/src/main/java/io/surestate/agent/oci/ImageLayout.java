@@ -3,9 +3,10 @@ package io.surestate.agent.oci;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.agent.files.FileAccess;
 import io.surestate.api.ImageName;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,27 +50,29 @@ public record ImageLayout(String digest, List<Layer> layers, Map<String, String>
     }
 
     /** Whether the directory is a layout rather than a root file system. */
-    static boolean isThere(Path directory) {
-        return Files.isRegularFile(directory.resolve("oci-layout"));
+    static boolean isThere(Path directory, FileAccess files) throws IOException {
+        return files.attributes(directory.resolve("oci-layout"))
+                .filter(FileAccess.Attributes::isRegularFile)
+                .isPresent();
     }
 
     /** Finds the image in its layout. @throws ImageException if it is not there or not whole */
-    public static ImageLayout read(ImageName name) throws IOException {
+    public static ImageLayout read(ImageName name, FileAccess files) throws IOException {
         Path directory = Path.of(name.path());
-        JsonNode index = parse(directory.resolve("index.json"), index(directory));
+        JsonNode index = parse(directory.resolve("index.json"), index(files, directory));
         String digest = choose(directory, name, index.path("manifests"));
-        JsonNode manifest = document(directory, digest);
+        JsonNode manifest = document(files, directory, digest);
         for (int depth = 0; manifest.has("manifests"); depth++) {
             if (depth == NESTED_MAX) {
                 throw new ImageException(
                         "image " + directory + ": indexes within indexes (expected: at most " + NESTED_MAX + ")");
             }
             digest = ofThisMachine(directory.toString(), manifest.path("manifests"));
-            manifest = document(directory, digest);
+            manifest = document(files, directory, digest);
         }
-        List<Layer> layers = layers(directory, manifest);
+        List<Layer> layers = layers(files, directory, manifest);
         JsonNode config = document(
-                        directory, manifest.path("config").path("digest").asText())
+                        files, directory, manifest.path("config").path("digest").asText())
                 .path("config");
         return new ImageLayout(digest, layers, environment(config), ImageProcess.of(config));
     }
@@ -104,11 +107,11 @@ public record ImageLayout(String digest, List<Layer> layers, Map<String, String>
         throw new ImageException("image " + image + ": none for linux/" + architecture);
     }
 
-    private static List<Layer> layers(Path directory, JsonNode manifest) throws ImageException {
+    private static List<Layer> layers(FileAccess files, Path directory, JsonNode manifest) throws ImageException {
         List<Layer> layers = new ArrayList<>();
         for (JsonNode entry : manifest.path("layers")) {
             String type = entry.path("mediaType").asText();
-            layers.add(new Layer(blob(directory, entry.path("digest").asText()), compression(directory, type)));
+            layers.add(new Layer(blob(files, directory, entry.path("digest").asText()), compression(directory, type)));
         }
         if (layers.isEmpty() || layers.size() > LAYERS_MAX) {
             throw new ImageException(
@@ -144,21 +147,21 @@ public record ImageLayout(String digest, List<Layer> layers, Map<String, String>
         return environment;
     }
 
-    private static byte[] index(Path directory) throws ImageException {
-        try {
-            return Files.readAllBytes(directory.resolve("index.json"));
+    private static byte[] index(FileAccess files, Path directory) throws ImageException {
+        try (InputStream index = files.open(directory.resolve("index.json"))) {
+            return index.readAllBytes();
         } catch (IOException e) {
             throw new ImageException("image " + directory + ": index.json cannot be read: " + e);
         }
     }
 
-    private static JsonNode document(Path directory, String digest) throws IOException {
-        return parse(directory, blob(directory, digest).read(in -> in.readNBytes(DOCUMENT_BYTES_MAX)));
+    private static JsonNode document(FileAccess files, Path directory, String digest) throws IOException {
+        return parse(directory, blob(files, directory, digest).read(in -> in.readNBytes(DOCUMENT_BYTES_MAX)));
     }
 
-    private static Blob blob(Path directory, String digest) throws ImageException {
+    private static Blob blob(FileAccess files, Path directory, String digest) throws ImageException {
         try {
-            return new Blob(directory, digest);
+            return new Blob(directory, digest, files);
         } catch (IllegalArgumentException e) {
             throw new ImageException("image " + directory + ": " + e.getMessage());
         }

@@ -94,7 +94,7 @@ final class ExecSession implements ClientResponseObserver<ExecOutput, ExecReques
         } catch (IOException | IllegalStateException e) {
             refuse(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
-            process.ifPresent(ExecSession::killAtOnce);
+            process.ifPresent(entry::kill);
             Thread.currentThread().interrupt();
         }
     }
@@ -184,17 +184,11 @@ final class ExecSession implements ClientResponseObserver<ExecOutput, ExecReques
         return gone;
     }
 
-    private static void kill(Process running) throws InterruptedException {
-        running.descendants().forEach(ProcessHandle::destroy);
-        running.destroy();
+    private void kill(Process running) throws InterruptedException {
+        entry.terminate(running);
         if (!running.waitFor(KILL_MILLIS, TimeUnit.MILLISECONDS)) {
-            killAtOnce(running);
+            entry.kill(running);
         }
-    }
-
-    private static void killAtOnce(Process running) {
-        running.descendants().forEach(ProcessHandle::destroyForcibly);
-        running.destroyForcibly();
     }
 
     @Override

@@ -18,7 +18,7 @@ public record ContainerProcesses(Optional<Long> init, long program) {
         return pids.stream()
                 .filter(pid -> table.signals(pid).filter(SignalActions::first).isPresent())
                 .findFirst()
-                .map(first -> table.runs(first, INIT)
+                .map(first -> table.commandLine(first).indexOf(INIT) == 0
                         ? new ContainerProcesses(Optional.of(first), firstChild(first, pids, table))
                         : new ContainerProcesses(Optional.empty(), first));
     }

@@ -24,4 +24,11 @@ public record ProcessId(long pid, long startTicks) {
             return Optional.empty();
         }
     }
+
+    /** Returns whether both name one process. Without the start time of either, the PID decides. */
+    public boolean matches(ProcessId other) {
+        return pid == other.pid
+                && (startTicks == other.startTicks
+                        || Math.max(startTicks, other.startTicks) == ProcessStat.UNKNOWN_START);
+    }
 }

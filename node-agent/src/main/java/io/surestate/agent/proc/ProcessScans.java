@@ -1,12 +1,14 @@
 package io.surestate.agent.proc;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Shares scans of the process table between callers, rate-limited to a tenth of one core. Thread-safe. */
 public final class ProcessScans {
     private static final int SHARE = 10;
+
+    /** A scan that has waited for a hung process took time, but no CPU. */
+    private static final long PAUSE_NANOS_MAX = 1_000_000_000;
 
     private final ProcessTable table;
     private final LongSupplier nanos;
@@ -24,7 +26,7 @@ public final class ProcessScans {
      *
      * @param beganNanos when it began; no two are equal
      */
-    public record Scan(long beganNanos, List<ProcessTable.Entry> processes) {}
+    public record Scan(long beganNanos, ProcessSnapshot processes) {}
 
     public ProcessTable table() {
         return table;
@@ -47,7 +49,7 @@ public final class ProcessScans {
             return Optional.empty();
         }
         newest = Optional.of(new Scan(began, table.scan()));
-        nextNanos = nanos.getAsLong() + SHARE * (nanos.getAsLong() - began);
+        nextNanos = nanos.getAsLong() + Math.min(PAUSE_NANOS_MAX, SHARE * (nanos.getAsLong() - began));
         return newest;
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.agent.progress;
 
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.usage.TaskProcesses;
 import io.surestate.api.limits.StallLimits;
@@ -14,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -37,7 +39,7 @@ public record Diagnoser(
     private static final int STACKS_AT_ONCE = 16;
 
     Members members(List<ProcessId> ofTask) {
-        return new Members(Member.of(processes.proc(), ofTask), agentPid);
+        return new Members(Member.of(processes.table(), ofTask), agentPid);
     }
 
     List<RankState> diagnose(KnownTask task, Path workDirectory) {
@@ -72,11 +74,35 @@ public record Diagnoser(
                 || rank.state() == ProcessState.PROCESS_STATE_UNINTERRUPTIBLE) {
             return Stack.UNKNOWN;
         }
-        return stacks.run(Stream.concat(arguments.stream(), Stream.of(Long.toString(rank.pid())))
-                                .toList())
-                        instanceof Program.Output printed
-                ? Stack.parse(printed.text())
-                : Stack.UNKNOWN;
+        List<String> words = Stream.concat(arguments.stream(), Stream.of(Long.toString(rank.pid())))
+                .toList();
+        Program.Result result = stacks.run(words);
+        if (result instanceof Program.Failed failed
+                && failed.printed().errors().toLowerCase(Locale.ROOT).contains("permission denied")) {
+            // The debugger reads the rank's interpreter, which may lie in a home that is closed to root.
+            result = asAccountOf(rank)
+                    .map(setpriv -> stacks.runThrough(setpriv, words))
+                    .orElse(result);
+        }
+        return result instanceof Program.Output printed ? Stack.parse(printed.text()) : Stack.UNKNOWN;
+    }
+
+    private Optional<List<String>> asAccountOf(RankProcesses.Rank rank) {
+        return Member.of(
+                        processes.table(),
+                        processes.table().identify(rank.pid()).stream().toList())
+                .stream()
+                .map(Member::ids)
+                .filter(ids -> !ids.isEmpty())
+                .map(ids -> Stream.of(ids.split(" ", -1)).map(id -> "+" + id).toList())
+                .findFirst()
+                .map(ids -> List.of(
+                        Tools.path("setpriv").map(Path::toString).orElse("setpriv"),
+                        "--reuid=" + ids.get(0),
+                        "--regid=" + ids.get(1),
+                        "--groups=" + String.join(",", ids.subList(1, ids.size())),
+                        "--inh-caps=+sys_ptrace",
+                        "--ambient-caps=+sys_ptrace"));
     }
 
     private static String describe(RankProcesses.Rank rank, Stack stack) {

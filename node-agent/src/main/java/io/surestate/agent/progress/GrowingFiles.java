@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +30,13 @@ final class GrowingFiles {
         static final Position START = new Position(0, "");
     }
 
-    interface Opener {
-        FileChannel open() throws IOException;
+    interface Reader {
+        /** Returns at most so many bytes. */
+        byte[] read(long offset, int length) throws IOException;
     }
 
     /** A regular file, as it was a moment ago. */
-    record Source(BasicFileAttributes attributes, Opener opener) {
+    record Source(BasicFileAttributes attributes, Reader reader) {
         /** The directory may be the job's, so no link is followed. Opened for writing too, a pipe in the file's place does not block. */
         static Optional<Source> at(Path file) {
             try {
@@ -42,11 +44,14 @@ final class GrowingFiles {
                         .filter(BasicFileAttributes::isRegularFile)
                         .map(attributes -> new Source(
                                 attributes,
-                                () -> FileChannel.open(
-                                        file,
-                                        StandardOpenOption.READ,
-                                        StandardOpenOption.WRITE,
-                                        LinkOption.NOFOLLOW_LINKS)));
+                                (offset, length) -> readAndClose(
+                                        FileChannel.open(
+                                                file,
+                                                StandardOpenOption.READ,
+                                                StandardOpenOption.WRITE,
+                                                LinkOption.NOFOLLOW_LINKS),
+                                        offset,
+                                        length)));
             } catch (IOException absent) {
                 return Optional.empty();
             }
@@ -89,13 +94,20 @@ final class GrowingFiles {
     }
 
     private static Optional<String> text(Source file, Position from, int length) {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        try (FileChannel channel = file.opener().open()) {
-            return channel.read(bytes, from.offset()) < length
+        try {
+            byte[] bytes = file.reader().read(from.offset(), length);
+            return bytes.length < length
                     ? Optional.empty()
-                    : Optional.of(from.unfinished() + new String(bytes.array(), StandardCharsets.UTF_8));
+                    : Optional.of(from.unfinished() + new String(bytes, StandardCharsets.UTF_8));
         } catch (IOException unreadable) {
             return Optional.empty();
+        }
+    }
+
+    static byte[] readAndClose(FileChannel channel, long offset, int length) throws IOException {
+        try (channel) {
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            return Arrays.copyOf(bytes.array(), Math.max(0, channel.read(bytes, offset)));
         }
     }
 

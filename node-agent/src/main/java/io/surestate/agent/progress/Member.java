@@ -2,23 +2,19 @@ package io.surestate.agent.progress;
 
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessStat;
+import io.surestate.agent.proc.ProcessTable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A process of a task. Its methods read {@code /proc} and may block; for a process that is gone they return nothing.
- *
- * @param directory its own in {@code /proc}
- */
-record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
+ * A process of a task. Its methods read {@code /proc}; for a process that is gone or hangs they return nothing. */
+record Member(ProcessId id, ProcessStat stat, ProcessTable table) {
     /** A word of the command line of ssctl, of Slurm's commands, or of the programs that run a batch job and its steps. */
     private static final Pattern OWN_WORD =
             Pattern.compile("(?s)io\\.surestate\\.cli\\..*|.*/(bin/ssctl|ssctl-client\\.pl"
@@ -29,14 +25,31 @@ record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
     private static final Pattern MONITOR =
             Pattern.compile("(nvidia|rocm|amd|npu)-smi|dcgmi|(vm|io|mp|pid|d)stat|sar|sadc|top|free|watch");
 
+    private static final Pattern IDS =
+            Pattern.compile("(?s)\\nUid:\\t(\\d+).*?\\nGid:\\t(\\d+).*?\\nGroups:\\t([0-9 ]*)");
+
     /** Returns those that still exist, in the same order. */
-    static List<Member> of(Path proc, List<ProcessId> processes) {
-        return processes.stream()
-                .flatMap(id -> ProcessStat.read(proc, id.pid()).stream().map(stat -> {
-                    Path directory = proc.resolve(Long.toString(id.pid()));
-                    return new Member(id, directory, stat, number(read(directory.resolve("status")), "PPid"));
-                }))
+    static List<Member> of(ProcessTable table, List<ProcessId> processes) {
+        return table.entries(processes.stream().map(ProcessId::pid).toList()).stream()
+                .map(entry -> new Member(entry.id(), entry.stat(), table))
                 .toList();
+    }
+
+    Path directory() {
+        return table.directory(pid());
+    }
+
+    /** Returns its uid, gid and groups, in the form of {@link io.surestate.agent.host.Account#ids}; none if it is gone. */
+    String ids() {
+        return IDS.matcher(read("status"))
+                .results()
+                .findFirst()
+                .map(found -> (found.group(1) + " " + found.group(2) + " " + found.group(3)).strip())
+                .orElse("");
+    }
+
+    long parent() {
+        return stat.parent();
     }
 
     long pid() {
@@ -63,7 +76,7 @@ record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
 
     String link(String name) {
         try {
-            return Files.readSymbolicLink(directory.resolve(name)).toString();
+            return Files.readSymbolicLink(directory().resolve(name)).toString();
         } catch (IOException absent) {
             return "";
         }
@@ -72,7 +85,7 @@ record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
     /** Whether it has this descriptor, and cannot write to it. The link's permissions are the mode in which it was opened. */
     boolean onlyReads(int descriptor) {
         try {
-            return !Files.getPosixFilePermissions(directory.resolve("fd/" + descriptor), LinkOption.NOFOLLOW_LINKS)
+            return !Files.getPosixFilePermissions(directory().resolve("fd/" + descriptor), LinkOption.NOFOLLOW_LINKS)
                     .contains(PosixFilePermission.OWNER_WRITE);
         } catch (IOException absent) {
             return false;
@@ -80,31 +93,24 @@ record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
     }
 
     Map<String, String> variables() {
-        Map<String, String> variables = new HashMap<>();
-        for (String variable : words("environ")) {
-            int equals = variable.indexOf('=');
-            if (equals > 0) {
-                variables.put(variable.substring(0, equals), variable.substring(equals + 1));
-            }
-        }
-        return variables;
+        return table.environment(pid());
     }
 
     List<String> words(String file) {
-        return List.of(read(directory.resolve(file)).split("\0", -1));
+        return List.of(read(file).split("\0", -1));
     }
 
     /** Returns its counters with those of the threads that have ended, and of the children that it has waited for. */
     Transfers transfers() {
-        return Transfers.parse(read(directory.resolve("io")));
+        return Transfers.parse(read("io"));
     }
 
     /** Returns the counters of its living threads alone. */
     Transfers ownTransfers() {
-        String[] threads = directory.resolve("task").toFile().list();
+        String[] threads = directory().resolve("task").toFile().list();
         Transfers sum = Transfers.NONE;
         for (String thread : threads == null ? new String[0] : threads) {
-            sum = sum.plus(Transfers.parse(read(directory.resolve("task/" + thread + "/io"))));
+            sum = sum.plus(Transfers.parse(read("task/" + thread + "/io")));
         }
         return sum;
     }
@@ -152,11 +158,7 @@ record Member(ProcessId id, Path directory, ProcessStat stat, long parent) {
                 .orElse(0);
     }
 
-    private static String read(Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException gone) {
-            return "";
-        }
+    private String read(String file) {
+        return table.reader().read(pid(), file).orElse("");
     }
 }

@@ -2,6 +2,7 @@ package io.surestate.agent.progress;
 
 import io.surestate.agent.core.ProgressService;
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.host.Futures;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessId;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -43,6 +45,7 @@ public final class ProgressWatch implements ProgressService {
 
     private final DriverSettings settings;
     private final Diagnoser diagnoser;
+    private final Predicate<String> waitsForFileSystem;
     private final Map<String, Watched> watched = new HashMap<>();
     private final Map<String, Answer> answers = new HashMap<>();
     private volatile List<KnownTask> running = List.of();
@@ -64,7 +67,9 @@ public final class ProgressWatch implements ProgressService {
         }
     }
 
-    public ProgressWatch(DriverSettings settings, Diagnoser diagnoser) {
+    /** Takes a test of whether a file system of an allocation hangs. */
+    public ProgressWatch(DriverSettings settings, Diagnoser diagnoser, Predicate<String> waitsForFileSystem) {
+        this.waitsForFileSystem = waitsForFileSystem;
         this.settings = settings;
         this.diagnoser = diagnoser;
     }
@@ -87,6 +92,9 @@ public final class ProgressWatch implements ProgressService {
             Watched one = watched.computeIfAbsent(
                     task.allocationId(),
                     id -> new Watched(new TaskSigns(settings, directory(task), diagnoser.workers(), task, nowMillis)));
+            if (waitsForFileSystem.test(task.allocationId())) {
+                one.signs.waitsForFileSystem(nowMillis);
+            }
             if (nowMillis >= one.nextReadMillis) {
                 one.nextReadMillis = nowMillis + (task.desired().getEndsOnStall() ? 0 : RARE_MILLIS);
                 one.signs.readFiles(task, nowMillis);
@@ -144,7 +152,9 @@ public final class ProgressWatch implements ProgressService {
             Answer answer = answers.get(task.allocationId());
             if (answer != null && answer.ranks().isDone()) {
                 report.setDiagnosisId(answer.id())
-                        .addAllRanks(answer.ranks().join().stream().limit(room).toList());
+                        .addAllRanks(Futures.resultNow(answer.ranks()).stream()
+                                .limit(room)
+                                .toList());
                 room -= report.getRanksCount();
             }
             quiet.add(report.build());

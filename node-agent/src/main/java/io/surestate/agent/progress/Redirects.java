@@ -1,8 +1,10 @@
 package io.surestate.agent.progress;
 
+import io.surestate.agent.files.FileHelpers;
 import io.surestate.agent.progress.GrowingFiles.Source;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ final class Redirects {
     private Redirects() {}
 
     /** Returns each once. */
-    static List<Source> of(List<Member> processes) {
+    static List<Source> of(List<Member> processes, FileHelpers helpers) {
         Map<Object, Source> files = new LinkedHashMap<>();
         for (Member process : processes) {
             for (String output : process.stat().name().equals("tee") ? OUTPUTS_OF_TEE : OUTPUTS) {
@@ -32,7 +34,7 @@ final class Redirects {
                     PosixFileAttributes file =
                             Files.readAttributes(process.directory().resolve(output), PosixFileAttributes.class);
                     if (file.isRegularFile() && files.size() < FILES_MAX) {
-                        files.putIfAbsent(file.fileKey(), new Source(file, () -> open(process, output, file)));
+                        files.putIfAbsent(file.fileKey(), new Source(file, reader(process, output, file, helpers)));
                     }
                 } catch (IOException closed) {
                     // The process has no such output.
@@ -40,6 +42,21 @@ final class Redirects {
             }
         }
         return List.copyOf(files.values());
+    }
+
+    private static GrowingFiles.Reader reader(
+            Member process, String output, PosixFileAttributes file, FileHelpers helpers) {
+        return (offset, length) -> {
+            try {
+                return GrowingFiles.readAndClose(open(process, output, file), offset, length);
+            } catch (AccessDeniedException squashed) {
+                String ids = process.ids();
+                if (ids.isEmpty()) {
+                    throw squashed;
+                }
+                return helpers.asAccount(ids).read(process.directory().resolve(output), offset, length);
+            }
+        };
     }
 
     private static FileChannel open(Member process, String output, PosixFileAttributes file) throws IOException {

@@ -1,6 +1,7 @@
 package io.surestate.agent.progress;
 
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.files.FileHelpers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.progress.GrowingFiles.Growth;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Combines the signs of one task's progress. Times are of the boot clock. Not thread-safe; may block. */
 final class TaskSigns {
-    /** A file that a script prints to may be on a file system that hangs, which must not hold up the other tasks. */
+    /** Checkpoints and the files that a script prints to may be on a file system that hangs, which must not hold up the other tasks. */
     private static final long REDIRECT_WAIT_MILLIS = 250;
 
     private final DriverSettings settings;
@@ -29,12 +30,15 @@ final class TaskSigns {
     /** This belongs to the worker while a read is pending. */
     private final GrowingFiles redirects = new GrowingFiles();
 
-    private Optional<CompletableFuture<Growth>> pendingRead = Optional.empty();
+    private Optional<CompletableFuture<SharedSigns>> pendingRead = Optional.empty();
     private TaskProgress progress;
     private long touched;
     private long step;
     private long unpublished;
     private long steps;
+
+    /** Holds the signs that may lie on shared file systems. */
+    private record SharedSigns(Growth redirected, long unpublished) {}
 
     TaskSigns(DriverSettings settings, TaskDirectory directory, Executor workers, KnownTask task, long nowMillis) {
         this.settings = settings;
@@ -72,25 +76,46 @@ final class TaskSigns {
         steps = stepsNow;
         PipeSigns.Flow flow = pipes.flow(working);
         boolean piped = flow == PipeSigns.Flow.HELD_BACK || (flow == PipeSigns.Flow.PASSED_ON && !output.hasPattern());
-        Optional<Growth> redirected = readRedirects(working);
-        if (redirected.filter(output::isProgress).isPresent() || piped) {
+        Optional<SharedSigns> shared = readShared(task, working);
+        if (shared.map(SharedSigns::redirected).filter(output::isProgress).isPresent() || piped) {
             progress = progress.printed(nowMillis, timeoutMillis);
         }
-        long unpublishedNow = settings.checkpoints(task.desired())
-                .map(own -> FileSigns.ofUnpublished(own.path()))
-                .orElse(0L);
+        long unpublishedNow = shared.map(SharedSigns::unpublished).orElse(unpublished);
         boolean busy = !output.hasPattern() && processes.areBusy(members, working, stepsRan, nowMillis);
-        if (busy || redirected.isEmpty() || (unpublishedNow != unpublished && unpublishedNow != 0)) {
+        if (busy || shared.isEmpty() || (unpublishedNow != unpublished && unpublishedNow != 0)) {
             progress = progress.busy(nowMillis);
         }
         unpublished = unpublishedNow;
     }
 
+    /** Reads with the rights of the newest process, since the oldest may be a container's runtime. */
+    private long unpublished(KnownTask task, List<Member> working) {
+        FileHelpers helpers = settings.shares().helpers();
+        return settings.checkpoints(task.desired())
+                .map(own -> FileSigns.ofUnpublished(
+                        own.path(),
+                        working.stream()
+                                .map(Member::ids)
+                                .filter(ids -> !ids.isEmpty())
+                                .reduce((older, newer) -> newer)
+                                .map(helpers::asAccountOrAgent)
+                                .orElseGet(helpers::asAgent)))
+                .orElse(0L);
+    }
+
+    /** Notes that the task waits for a file system, which a restart would not mend. */
+    void waitsForFileSystem(long nowMillis) {
+        progress = progress.busy(nowMillis);
+    }
+
     /** Returns nothing while the read lasts. */
-    private Optional<Growth> readRedirects(List<Member> working) {
+    private Optional<SharedSigns> readShared(KnownTask task, List<Member> working) {
         long waitMillis = pendingRead.isPresent() ? 0 : REDIRECT_WAIT_MILLIS;
-        CompletableFuture<Growth> read = pendingRead.orElseGet(() ->
-                CompletableFuture.supplyAsync(() -> redirects.read(Redirects.of(working), output.bytesMax()), workers));
+        CompletableFuture<SharedSigns> read = pendingRead.orElseGet(() -> CompletableFuture.supplyAsync(
+                () -> new SharedSigns(
+                        redirects.read(Redirects.of(working, settings.shares().helpers()), output.bytesMax()),
+                        unpublished(task, working)),
+                workers));
         pendingRead = Optional.empty();
         try {
             return Optional.of(read.get(waitMillis, TimeUnit.MILLISECONDS));

@@ -1,12 +1,13 @@
 package io.surestate.agent.registry;
 
+import io.surestate.agent.proc.ProcessTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * What a pull has outside the image cache, and what so outlasts a killed agent: its credentials and its skopeo.
@@ -24,8 +25,11 @@ public record PullLeftovers(Path cache) {
     }
 
     /** Ends all lookups and transfers for the cache, and deletes their credentials. Call it before the agent's first pull. */
-    public void remove() throws IOException {
-        ProcessHandle.allProcesses().filter(this::isOwnSkopeo).forEach(ProcessHandle::destroyForcibly);
+    public void remove(ProcessTable table) throws IOException {
+        table.scan().all().stream()
+                .filter(process -> process.stat().name().equals("skopeo")
+                        && isOwn(table.commandLine(process.id().pid())))
+                .forEach(process -> table.kill(process.id()));
         if (!Files.isDirectory(MEMORY)) {
             return;
         }
@@ -43,13 +47,10 @@ public record PullLeftovers(Path cache) {
     }
 
     /** That of an agent before 0.4.0 has no marker, but its destination is its last argument. */
-    private boolean isOwnSkopeo(ProcessHandle process) {
-        ProcessHandle.Info info = process.info();
-        return info.command().filter(program -> program.endsWith("/skopeo")).isPresent()
-                && info.arguments().stream()
-                        .flatMap(Stream::of)
-                        .anyMatch(word -> word.equals(marker())
-                                || (word.startsWith("oci:" + cache + "/") && word.endsWith(".new/layout:image")));
+    private boolean isOwn(List<String> commandLine) {
+        return commandLine.stream()
+                .anyMatch(word -> word.equals(marker())
+                        || (word.startsWith("oci:" + cache + "/") && word.endsWith(".new/layout:image")));
     }
 
     private String prefix() {

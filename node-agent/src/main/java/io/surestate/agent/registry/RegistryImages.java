@@ -1,5 +1,6 @@
 package io.surestate.agent.registry;
 
+import io.surestate.agent.files.FileAccess;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.oci.ImageCache;
 import io.surestate.agent.oci.ImageException;
@@ -204,7 +205,7 @@ public final class RegistryImages {
     }
 
     private static ImageLayout layout(Path home) throws IOException {
-        return ImageLayout.read(new ImageName(home.resolve(LAYOUT).toString(), "", ""));
+        return ImageLayout.read(new ImageName(home.resolve(LAYOUT).toString(), "", ""), FileAccess.local());
     }
 
     private <T> T fromAnySource(ImageReference image, Attempt<T> attempt) throws IOException {

@@ -2,6 +2,7 @@ package io.surestate.agent.staging;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.agent.host.Futures;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Peers;
 import io.surestate.agent.stage.Preparation;
@@ -75,7 +76,9 @@ public final class Staging implements TaskStage {
         if (!failure.isDone()) {
             return new Preparation.Waiting("the download of its files");
         }
-        return failure.join().isEmpty() ? Preparation.READY : new Preparation.Failed(failure.join());
+        return Futures.resultNow(failure).isEmpty()
+                ? Preparation.READY
+                : new Preparation.Failed(Futures.resultNow(failure));
     }
 
     private Download begin(String id, DesiredTask task) {

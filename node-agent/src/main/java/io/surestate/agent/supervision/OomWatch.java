@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Detects OOM kills in a task's cgroup. The kernel keeps the count, so a restarted agent sees them too. Agent thread only. */
+/** Detects OOM kills in a task's cgroup. The kernel keeps the count, so a restarted agent sees them too. Not thread-safe. */
 final class OomWatch {
     private static final long POLL_MILLIS = 500;
 

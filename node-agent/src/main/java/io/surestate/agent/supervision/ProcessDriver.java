@@ -1,14 +1,14 @@
 package io.surestate.agent.supervision;
 
 import io.surestate.agent.cgroup.ControlGroup;
-import io.surestate.agent.checkpoint.CheckpointDirectory;
-import io.surestate.agent.checkpoint.CheckpointPreflight;
 import io.surestate.agent.checkpoint.CheckpointWatch;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.host.Account;
 import io.surestate.agent.host.AccountLookups;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
+import io.surestate.agent.host.WorkQueue;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.launch.Spawner;
@@ -21,31 +21,48 @@ import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Prestart;
 import io.surestate.agent.stage.StageException;
 import io.surestate.agent.step.StepRuntime;
+import io.surestate.api.Words;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.SecretValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs tasks as processes of this machine. Only the agent thread calls it. */
+/**
+ * Runs tasks as processes of this machine. Only the agent thread calls it, and it hands all work that could hang to three queues:
+ * starts, listings of checkpoints, and the supervision of processes. In each, work that hangs is overtaken by the rest.
+ */
 public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessDriver.class);
 
     private static final long QUEUED_BYTES_MAX = 4L * AgentLimits.LAUNCH_BYTES_MAX;
 
+    /** A queue gets further threads when it has not advanced for so long. */
+    private static final long STALL_MILLIS = 200;
+
+    /** A poll waits at most so long for its own results, and otherwise leaves them to the next one. */
+    private static final long RESULTS_MILLIS = 20;
+
+    private final WorkQueue launches;
+    private final WorkQueue listings;
+    private final WorkQueue supervision;
     private final DriverSettings settings;
     private final ProcessTable table;
     private final ProcessScans scans;
@@ -54,23 +71,24 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final Spawner spawner;
     private final TaskStart starts;
     private final AccountLookups<TaskAccount> accounts;
-    private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
+    private final Map<String, SupervisedTask> tasks = new ConcurrentSkipListMap<>();
     /** Holds the tasks that a worker is preparing and that are not forgotten. */
     private final Set<String> preparing = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong queuedBytes = new AtomicLong();
     private final UnaryOperator<List<KnownTask>> measured;
     private long nowMillis;
+    private long stallCheckMillis;
 
     /**
      * These threads do what may take long, so that the agent thread does not block.
      *
-     * @param files launches tasks and looks at checkpoints, both on file systems that may hang
-     * @param images launches tasks with an image, which may have to be unpacked first
+     * @param files launches tasks and looks at checkpoints, and has a thread for each call that hangs
+     * @param supervision follows and kills processes, likewise
      * @param housekeeping removes the directories of forgotten tasks
      * @param lookups asks the name service, on a thread for each account
      */
-    public record Workers(Executor files, Executor images, Executor housekeeping, Executor lookups) {}
+    public record Workers(Executor files, Executor supervision, Executor housekeeping, Executor lookups) {}
 
     /**
      * Recovers the tasks of the previous agent process.
@@ -93,6 +111,9 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         this.scans = scans;
         this.table = scans.table();
         this.workers = workers;
+        this.launches = new WorkQueue(workers.files());
+        this.listings = new WorkQueue(workers.files());
+        this.supervision = new WorkQueue(workers.supervision());
         Path mpiLauncher;
         try {
             Path script = LauncherScripts.install(settings.scriptsDir());
@@ -108,8 +129,12 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         this.starts = new TaskStart(settings, prestart, spawner, mpiLauncher);
         this.accounts = new AccountLookups<>(task -> TaskAccount.lookUp(settings, task), workers.lookups());
         this.retention = new TaskRetention(settings.tasksDir(), settings.retention());
-        for (ProcessTask task : new Recovery(settings, table, workers.files()).recover()) {
-            tasks.put(task.directory().id(), task);
+        AccountLookups<Optional<Account>> owners =
+                new AccountLookups<>(task -> TaskAccount.find(settings, task), workers.lookups());
+        for (ProcessTask task : new Recovery(
+                        settings, table, desired -> recoveredWatch(KnownTask.withoutLaunchData(desired), owners))
+                .recover()) {
+            tasks.put(task.directory().id(), new SupervisedTask(task, supervision));
         }
         Set<String> known = Set.copyOf(tasks.keySet());
         workers.housekeeping().execute(() -> {
@@ -129,26 +154,39 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             return;
         }
         TaskDirectory directory = new TaskDirectory(settings.tasksDir().resolve(id));
-        Optional<CheckpointDirectory> checkpoints = settings.checkpoints(task);
+        CompletableFuture<Optional<Account>> owner = new CompletableFuture<>();
         ProcessTask fresh = new ProcessTask(
                 directory,
                 task,
                 settings.token(task),
                 settings.isolation().group(id),
-                checkpoints.map(found -> new CheckpointWatch(found, workers.files())),
+                watch(task, () -> owner),
                 ProcessTask.Origin.journalled(directory, settings.incarnation(), settings.stopGrace()));
-        tasks.put(id, fresh);
+        if (admit(task, fresh)) {
+            launch(task, fresh, owner);
+        } else {
+            owner.complete(Optional.empty());
+        }
+        tasks.put(id, new SupervisedTask(fresh, supervision));
+    }
+
+    /** Fails a task that could never start, and returns whether this one can. */
+    private boolean admit(DesiredTask task, ProcessTask fresh) {
         if (!task.getStartError().isEmpty()) {
             fresh.launchFailed(task.getStartError(), task.getStartErrorCode());
-            return;
+            return false;
         }
         try {
             starts.check(task);
+            return true;
         } catch (IllegalArgumentException e) {
             fresh.fail(EndCode.END_CODE_LAUNCH_FAILED, "cannot be started: " + e.getMessage());
-            return;
+            return false;
         }
-        Executor worker = task.getGroup().getImage().isEmpty() ? workers.files() : workers.images();
+    }
+
+    private void launch(DesiredTask task, ProcessTask fresh, CompletableFuture<Optional<Account>> owner) {
+        String id = task.getAllocation().getId();
         int bytes = task.getGroup().getSerializedSize()
                 + task.getSecretsList().stream()
                         .mapToInt(SecretValues::getSerializedSize)
@@ -158,33 +196,38 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         var unused = accounts.of(task)
                 .whenCompleteAsync(
                         (account, failure) -> {
+                            // A start that hangs must not use up the room of others.
+                            queuedBytes.addAndGet(-bytes);
+                            owner.complete(failure == null ? account.account() : Optional.empty());
                             try {
                                 if (failure instanceof Exception lookup) {
                                     fresh.launchFailed(explain(lookup), codeOf(lookup));
                                     return;
                                 }
-                                if (checkpoints.isPresent()) {
-                                    CheckpointPreflight.check(
-                                            task,
-                                            checkpoints.get(),
-                                            settings.checkpointRoot(task),
-                                            settings.tasksDir().resolve(".."));
-                                }
-                                starts.launch(task, account, directory, checkpoints);
+                                starts.launch(task, account, fresh.directory(), fresh.givenUp());
                                 fresh.prepared();
                             } catch (StageException e) {
                                 fresh.launchFailed(explain(e.failure()), e.code());
                             } catch (IOException | RuntimeException e) {
                                 fresh.launchFailed(explain(e), codeOf(e));
                             } finally {
-                                queuedBytes.addAndGet(-bytes);
                                 if (!preparing.remove(id)) {
                                     // Its cgroup may have been created after its cleanup.
                                     cleanUp(id);
                                 }
                             }
                         },
-                        worker);
+                        launches);
+    }
+
+    private Optional<CheckpointWatch> watch(DesiredTask task, Supplier<CompletableFuture<Optional<Account>>> owner) {
+        return settings.checkpoints(task)
+                .map(directory ->
+                        new CheckpointWatch(directory, owner, settings.shares().helpers(), listings));
+    }
+
+    private Optional<CheckpointWatch> recoveredWatch(DesiredTask task, AccountLookups<Optional<Account>> owners) {
+        return watch(task, () -> owners.of(task));
     }
 
     @Override
@@ -201,8 +244,10 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
 
     /** Returns the exception's message, preceded by its class unless the message is written for users. */
     private static String explain(Exception e) {
-        boolean plain =
-                e instanceof ImageException || e instanceof TaskDeniedException || e.getClass() == IOException.class;
+        boolean plain = e instanceof ImageException
+                || e instanceof TaskDeniedException
+                || (e instanceof AccessDeniedException denied && denied.getReason() != null)
+                || e.getClass() == IOException.class;
         return plain && e.getMessage() != null ? e.getMessage() : e.toString();
     }
 
@@ -213,28 +258,31 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
 
     @Override
     public void stop(String allocationId, long graceMillis) {
-        attempt(allocationId, task -> task.stop(nowMillis, graceMillis));
+        long now = nowMillis;
+        submit(allocationId, "stop " + graceMillis, task -> task.stop(now, graceMillis));
     }
 
     @Override
     public void update(DesiredTask task) {
-        attempt(task.getAllocation().getId(), known -> known.update(task));
+        submit(task.getAllocation().getId(), "update", known -> known.update(task));
     }
 
     @Override
     public void retire(String allocationId, long graceMillis) {
-        attempt(allocationId, task -> task.retire(nowMillis, graceMillis));
+        long now = nowMillis;
+        submit(allocationId, "retire", task -> task.retire(now, graceMillis));
     }
 
     @Override
     public void fence(String allocationId) {
-        attempt(allocationId, task -> task.fence(nowMillis));
+        long now = nowMillis;
+        submit(allocationId, "fence", task -> task.fence(now));
     }
 
     @Override
     public void forget(String allocationId) {
-        ProcessTask task = tasks.get(allocationId);
-        if (task == null || !task.ended()) {
+        SupervisedTask task = tasks.get(allocationId);
+        if (task == null || !task.known().ended()) {
             return;
         }
         try {
@@ -271,36 +319,50 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     public void poll(long nowMillis) {
         this.nowMillis = nowMillis;
         if (spawner.isLost()) {
-            workers.files().execute(spawner::revive);
+            launches.execute(spawner::revive);
         }
-        tasks.keySet().forEach(id -> attempt(id, task -> task.poll(nowMillis, scans)));
+        if (Math.abs(nowMillis - stallCheckMillis) >= STALL_MILLIS) {
+            stallCheckMillis = nowMillis;
+            launches.replaceStalled();
+            listings.replaceStalled();
+            supervision.replaceStalled();
+        }
+        tasks.values().forEach(supervised -> supervised.submit("poll", task -> task.poll(nowMillis, scans)));
+        try {
+            var unused = supervision.awaitIdle(RESULTS_MILLIS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Says why a task that was killed keeps its resources; empty = none does. Any thread may call this. */
+    public String unkillable() {
+        List<String> reasons = tasks.values().stream()
+                .map(SupervisedTask::obstacle)
+                .filter(reason -> !reason.isEmpty())
+                .toList();
+        return reasons.size() <= 1
+                ? String.join("", reasons)
+                : reasons.get(0) + " (and " + Words.counted(reasons.size() - 1, "other task") + ")";
     }
 
     /** Refuses further starts. Running tasks go on. */
     @Override
     public void close() {
         spawner.close();
+        settings.shares().helpers().close();
         settings.isolation().close();
     }
 
     @Override
     public List<KnownTask> tasks() {
-        return measured.apply(tasks.values().stream().map(ProcessTask::known).toList());
+        return measured.apply(tasks.values().stream().map(SupervisedTask::known).toList());
     }
 
-    private interface Step {
-        void take(ProcessTask task) throws IOException;
-    }
-
-    private void attempt(String allocationId, Step step) {
-        ProcessTask task = tasks.get(allocationId);
-        if (task == null) {
-            return;
-        }
-        try {
-            step.take(task);
-        } catch (IOException e) {
-            LOG.warn("I/O error for allocation {}: {}", allocationId, e.toString());
+    private void submit(String allocationId, String kind, SupervisedTask.Order order) {
+        SupervisedTask task = tasks.get(allocationId);
+        if (task != null) {
+            task.submit(kind, order);
         }
     }
 }

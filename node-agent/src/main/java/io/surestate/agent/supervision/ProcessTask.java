@@ -11,9 +11,9 @@ import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessScans;
+import io.surestate.agent.proc.ProcessSnapshot;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.BatchSupervisor;
-import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.TaskReport;
@@ -23,14 +23,15 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Supervises one task attempt's process tree, from launch until it is confirmed empty. Agent thread only, except launch
- * notifications.
+ * Supervises one task attempt's process tree, from launch until it is confirmed empty. It reads other processes in
+ * {@code /proc}, so it runs behind a {@link SupervisedTask}. Only the notifications of the launch are thread-safe.
  *
  * <p>All state is on disk or in the process table, so a restarted agent recovers it.
  */
@@ -43,14 +44,18 @@ final class ProcessTask {
     /** An image may have to be unpacked, after others. */
     private static final long IMAGE_MILLIS_MAX = 7_200_000;
 
-    private static final long FINAL_POLL_MILLIS_MAX = 10_000;
     private static final long LAUNCHER_POLL_MILLIS = 500;
+
+    /** The launcher removes its mark between two writes. */
+    private static final long FLUSH_PAUSE_MILLIS_MAX = 2_000;
 
     private final TaskDirectory directory;
     private final DesiredTask desired;
-    private final String token;
+    private final TaskMembers members;
+    private final Survivors survivors;
+    private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
     private final Optional<ControlGroup> group;
-    private final Optional<CheckpointWatch> checkpoints;
+    private final Optional<CheckpointReports> checkpoints;
     private final Origin origin;
     private final OomWatch oom;
     private final TimeLimitWarning warning;
@@ -63,6 +68,8 @@ final class ProcessTask {
     private LaunchRecord record = LaunchRecord.NONE;
     private long recordBytes;
     private boolean launcherGone;
+    private boolean stopped;
+    private long flushingUntilMillis = Long.MIN_VALUE;
     private long nextLauncherMillis;
     private Optional<Long> polledNanos = Optional.empty();
     private long firstPollMillis = -1;
@@ -70,9 +77,7 @@ final class ProcessTask {
     private boolean fencedBefore;
 
     private long launcherMissedMillis = -1;
-    private long nextCheckpointMillis;
-    private long emptySinceMillis = -1;
-    private long pollsNeeded;
+
     /** Between the signal of a planned stop and the kill; negative = none is asked for. */
     private long retireGraceMillis = -1;
 
@@ -103,9 +108,10 @@ final class ProcessTask {
             Origin origin) {
         this.directory = directory;
         this.desired = KnownTask.withoutLaunchData(desired);
-        this.token = token;
+        this.members = new TaskMembers(token, group);
+        this.survivors = new Survivors(desired.getAllocation().getTask().getJobUid());
         this.group = group;
-        this.checkpoints = checkpoints;
+        this.checkpoints = checkpoints.map(CheckpointReports::new);
         this.origin = origin;
         this.killer = new TreeKiller(!desired.getGroup().getImage().isEmpty());
         this.warning = new TimeLimitWarning(directory, desired);
@@ -130,8 +136,19 @@ final class ProcessTask {
         return directory;
     }
 
+    /** Completes when the task has ended, so that a start that is still under way goes no further. */
+    CompletableFuture<Void> givenUp() {
+        return givenUp;
+    }
+
+    /** Says why it cannot end although it was killed; empty = it can. */
+    String obstacle() {
+        return ended() ? "" : survivors.reason();
+    }
+
     /** Nothing of it runs or ever will. */
     void end(TaskState state, String reason) {
+        givenUp.complete(null);
         report = report.toBuilder()
                 .setState(state)
                 .setReason(TaskStates.cut(reason))
@@ -174,6 +191,7 @@ final class ProcessTask {
 
     /** As {@link #stop}, once it had the chance to publish a checkpoint. */
     void retire(long nowMillis, long graceMillis) throws IOException {
+        stopped = true;
         if (ended() || killer.begun() || retireGraceMillis >= 0) {
             return;
         }
@@ -194,6 +212,7 @@ final class ProcessTask {
         if (ended()) {
             return;
         }
+        stopped = true;
         if (killer.begun() && Files.exists(mark)) {
             killer.begin(nowMillis, graceMillis);
             return;
@@ -267,7 +286,8 @@ final class ProcessTask {
         }
     }
 
-    private void refresh() throws IOException {
+    /** Reads what the launcher has recorded. */
+    void refresh() throws IOException {
         if (record.copied() || claim.isEmpty()) {
             return;
         }
@@ -293,7 +313,7 @@ final class ProcessTask {
             return;
         }
         nextLauncherMillis = nowMillis + LAUNCHER_POLL_MILLIS;
-        launcherGone = record.launcher().filter(table::isLive).isEmpty();
+        launcherGone = record.launcher().flatMap(table::daemon).isEmpty();
         if (launcherGone) {
             // It may have recorded the exit since.
             refresh();
@@ -309,7 +329,7 @@ final class ProcessTask {
                 launchFailure.isEmpty() ? unprepared(nowMillis) : Optional.of("cannot be started: " + launchFailure);
         if (failure.isPresent() && directory.winClaim(origin.incarnation())) {
             if (launchFailure.isEmpty() || lastCheckpointSeen(nowMillis)) {
-                checkpoints.ifPresent(this::publishKeptSteps);
+                checkpoints.ifPresent(steps -> report = steps.withKeptSteps(report));
                 fail(launchFailureCode, failure.get());
             }
             return true;
@@ -317,7 +337,7 @@ final class ProcessTask {
         // Most launches complete before this check is needed.
         boolean late = nowMillis - firstPollMillis >= LAUNCHER_MILLIS_MAX;
         boolean claimed = late && origin.claim().filter(Files::exists).isPresent();
-        if (!claimed || record.launcher().filter(table::isLive).isPresent()) {
+        if (!claimed || record.launcher().flatMap(table::daemon).isPresent()) {
             // However long a busy machine takes.
             return true;
         }
@@ -341,41 +361,14 @@ final class ProcessTask {
     }
 
     private void publishCheckpoint(long nowMillis) {
-        checkpoints.ifPresent(watch -> {
-            if (nowMillis >= nextCheckpointMillis && watch.refresh()) {
-                nextCheckpointMillis = nowMillis + NodeLimits.HEARTBEAT_MILLIS_DEFAULT;
-            }
-            if (watch.newestStep() > report.getCheckpointStep()) {
-                report =
-                        report.toBuilder().setCheckpointStep(watch.newestStep()).build();
-            }
-            publishKeptSteps(watch);
-        });
+        checkpoints.ifPresent(steps -> report = steps.poll(report, nowMillis));
     }
 
-    private void publishKeptSteps(CheckpointWatch watch) {
-        List<Long> kept = watch.keptSteps();
-        if (!kept.equals(report.getKeptStepsList())) {
-            report = report.toBuilder().clearKeptSteps().addAllKeptSteps(kept).build();
-        }
-    }
-
-    /** Whether the checkpoints were looked at since the last process was gone, or will not be seen any more. */
     private boolean lastCheckpointSeen(long nowMillis) {
-        if (checkpoints.isEmpty()) {
-            return true;
-        }
-        CheckpointWatch watch = checkpoints.get();
-        if (emptySinceMillis < 0) {
-            emptySinceMillis = nowMillis;
-            pollsNeeded = watch.polls() + (watch.refresh() ? 1 : 2);
-        } else {
-            watch.refresh();
-        }
-        return watch.polls() >= pollsNeeded || nowMillis - emptySinceMillis >= FINAL_POLL_MILLIS_MAX;
+        return checkpoints.map(steps -> steps.finish(nowMillis)).orElse(true);
     }
 
-    private void drain(long nowMillis, List<ProcessTable.Entry> processes, ProcessTable table) throws IOException {
+    private void drain(long nowMillis, ProcessSnapshot processes, ProcessTable table) throws IOException {
         boolean orphan = !origin.journalled() && record.exit().isEmpty() && !killer.begun();
         if (killer.outlasts(nowMillis)) {
             // Its launcher may have gone on to another task: either it is seen here, or the launcher sees the mark and
@@ -383,8 +376,8 @@ final class ProcessTask {
             directory.mark(directory.abandonedMark());
             refresh();
         }
-        List<ProcessId> members = members(processes, table);
-        if (orphan && !members.isEmpty() && !Files.exists(directory.fenceMark())) {
+        TaskMembers.Found found = members.find(record, processes, table);
+        if (orphan && !found.members().isEmpty() && !Files.exists(directory.fenceMark())) {
             return;
         }
         if (Files.exists(directory.fenceMark())) {
@@ -397,11 +390,21 @@ final class ProcessTask {
                             ? origin.grace().millisFor(desired)
                             : origin.grace().leftoverMillis());
         }
+        if (isFlushing(nowMillis, found)) {
+            found.members().stream()
+                    .filter(member ->
+                            !record.copiers().contains(member) && !witnesses().contains(member))
+                    .forEach(table::kill);
+            return;
+        }
         boolean empty = killer.signalRemaining(
-                members, witnesses(), record.leader().filter(any -> desired.getDrains()), table, nowMillis);
+                found, witnesses(), record.leader().filter(any -> desired.getDrains()), table, nowMillis);
         // After the first kill only: a program that cannot fork any more would end by itself, and seem to have failed.
         if (!empty && killer.kills(nowMillis) && group.isPresent()) {
             group.get().blockForks();
+        }
+        if (killer.kills(nowMillis)) {
+            survivors.observe(found, table, nowMillis);
         }
         if (empty && lastCheckpointSeen(nowMillis)) {
             publishCheckpoint(nowMillis);
@@ -409,14 +412,15 @@ final class ProcessTask {
         }
     }
 
-    private List<ProcessId> members(List<ProcessTable.Entry> processes, ProcessTable table) throws IOException {
-        Set<ProcessId> members = new LinkedHashSet<>(marked(processes));
-        if (group.isPresent()) {
-            for (long pid : group.get().processes()) {
-                table.identify(pid).ifPresent(members::add);
-            }
+    /** Returns whether a program has ended by itself, and its last output is still being written. A stop or the lease ends that wait. */
+    private boolean isFlushing(long nowMillis, TaskMembers.Found found) {
+        if (stopped || Files.exists(directory.fenceMark()) || Collections.disjoint(found.members(), record.copiers())) {
+            return false;
         }
-        return List.copyOf(members);
+        if (Files.exists(directory.flushingMark())) {
+            flushingUntilMillis = nowMillis + FLUSH_PAUSE_MILLIS_MAX;
+        }
+        return killer.kills(nowMillis) && nowMillis < flushingUntilMillis;
     }
 
     private Set<ProcessId> witnesses() {
@@ -430,24 +434,6 @@ final class ProcessTask {
 
     private boolean hasImage() {
         return !desired.getGroup().getImage().isEmpty();
-    }
-
-    /** Those of its session, and those that carry its token. */
-    private List<ProcessId> marked(List<ProcessTable.Entry> processes) {
-        Optional<ProcessId> launcher = record.busyLauncher();
-        Optional<ProcessId> leader = record.leader();
-        boolean sessionReused = leader.isPresent()
-                && processes.stream().anyMatch(p -> p.id().pid() == leader.get().pid() && !p.id().equals(leader.get()));
-        long session = leader.isEmpty() || sessionReused ? -1 : leader.get().pid();
-        long sinceTicks = leader.or(record::launcher).map(ProcessId::startTicks).orElse(0L);
-        return processes.stream()
-                .filter(p -> p.session() == session
-                        || launcher.filter(p.id()::equals).isPresent()
-                        || leader.filter(p.id()::equals).isPresent()
-                        || (p.id().startTicks() >= sinceTicks
-                                && p.token().map(token::equals).orElse(false)))
-                .map(ProcessTable.Entry::id)
-                .toList();
     }
 
     /** Ends the task by its record and marks. None of its processes may be left. */

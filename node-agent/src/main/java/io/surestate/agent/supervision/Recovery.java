@@ -7,6 +7,8 @@ import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
+import io.surestate.agent.proc.ProcessId;
+import io.surestate.agent.proc.ProcessSnapshot;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredTask;
@@ -18,9 +20,10 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,10 +33,10 @@ final class Recovery {
 
     private final DriverSettings settings;
     private final ProcessTable table;
-    private final Executor files;
+    private final Function<DesiredTask, Optional<CheckpointWatch>> watches;
 
-    Recovery(DriverSettings settings, ProcessTable table, Executor files) {
-        this.files = files;
+    Recovery(DriverSettings settings, ProcessTable table, Function<DesiredTask, Optional<CheckpointWatch>> watches) {
+        this.watches = watches;
         this.settings = settings;
         this.table = table;
     }
@@ -49,13 +52,15 @@ final class Recovery {
                     known.add(task.directory().id());
                 });
             }
-            for (ProcessTable.Entry process : table.scan()) {
-                Optional<ProcessTask> task = orphan(process);
+            ProcessSnapshot processes = table.scan();
+            for (Map.Entry<ProcessId, String> process :
+                    processes.tokens(processes.all()).entrySet()) {
+                Optional<ProcessTask> task = orphan(process.getKey(), process.getValue());
                 if (task.isPresent() && known.add(task.get().directory().id())) {
                     LOG.warn(
                             "Orphaned task found: allocation={} pid={}",
                             task.get().directory().id(),
-                            process.id().pid());
+                            process.getKey().pid());
                     found.add(task.get());
                 }
             }
@@ -83,7 +88,7 @@ final class Recovery {
                 desired,
                 settings.token(desired),
                 settings.isolation().group(directory.id()),
-                settings.checkpoints(desired).map(found -> new CheckpointWatch(found, files)),
+                watches.apply(desired),
                 ProcessTask.Origin.journalled(directory, start.incarnation(), settings.stopGrace()));
         if (!start.bootId().equals(settings.bootId())) {
             if (finishedBeforeReboot(directory, LaunchRecord.read(directory.claim(start.incarnation())))) {
@@ -97,6 +102,9 @@ final class Recovery {
             return Optional.empty();
         }
         task.prepared();
+        if (!task.ended()) {
+            task.refresh();
+        }
         LOG.info("Reattached to the task of allocation {}", directory.id());
         return Optional.of(task);
     }
@@ -114,8 +122,7 @@ final class Recovery {
     }
 
     /** A process of a task of this node whose journal is lost. */
-    private Optional<ProcessTask> orphan(ProcessTable.Entry process) throws IOException {
-        String token = process.token().orElse("");
+    private Optional<ProcessTask> orphan(ProcessId process, String token) throws IOException {
         String[] parts = token.split("/", -1);
         if (parts.length != 3 || !parts[2].equals(settings.nodeId()) || !TaskDirectory.isId(parts[0])) {
             return Optional.empty();
@@ -130,7 +137,7 @@ final class Recovery {
                 .setAllocation(Allocation.newBuilder()
                         .setId(parts[0])
                         .setEpoch(epoch)
-                        .setTask(TaskEnvironment.task(process.environment())))
+                        .setTask(TaskEnvironment.task(table.environment(process.pid()))))
                 .setOnLeaseEnd(LeaseEnd.LEASE_END_STOP)
                 .build();
         TaskDirectory directory = new TaskDirectory(settings.tasksDir().resolve(parts[0]));

@@ -3,6 +3,7 @@ package io.surestate.agent.supervision;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.Kill;
 import io.surestate.agent.proc.ProcessId;
+import io.surestate.agent.proc.ProcessSnapshot;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.StepProtocol;
@@ -11,15 +12,14 @@ import io.surestate.api.v1.SignalTarget;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskSignal;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Sends a task the signals of {@code ssctl job signal}, in order and at most once, also across agent restarts. Agent thread only. */
+/** Sends a task the signals of {@code ssctl job signal}, in order and at most once, also across agent restarts. Not thread-safe. */
 final class RequestedSignals {
     private final TaskDirectory directory;
     private final boolean batch;
@@ -55,16 +55,17 @@ final class RequestedSignals {
 
     private Stream<Kill.Delivery> deliveries(TaskSignal signal, long leader, ProcessTable table) {
         SignalTarget target = signal.getTarget();
-        Stream<ProcessHandle> main = ProcessHandle.of(leader).stream();
+        ProcessSnapshot processes = table.scan();
+        Stream<Long> main = Stream.of(leader);
         if (batch) {
             main = target == SignalTarget.SIGNAL_TARGET_UNSPECIFIED
                     ? Stream.empty()
-                    : main.flatMap(ProcessHandle::children);
+                    : processes.children(leader).stream().map(ProcessId::pid);
         }
         // A container's runtime forwards the signal, which its program would otherwise get twice.
         boolean descend = target == SignalTarget.SIGNAL_TARGET_ALL && !contained;
-        Stream<Kill.Delivery> direct = (descend ? main.flatMap(this::withDescendants) : main)
-                .map(process -> new Kill.Delivery(signal.getNumber(), process.pid()));
+        Stream<Kill.Delivery> direct = (descend ? main.flatMap(root -> withDescendants(root, processes, table)) : main)
+                .map(pid -> new Kill.Delivery(signal.getNumber(), pid));
         int carrier = StepProtocol.RANK_SIGNAL_BASE + signal.getNumber();
         // A supervisor that is starting, or that an older agent started, would die of the carrier.
         boolean toSteps = batch
@@ -76,24 +77,19 @@ final class RequestedSignals {
     }
 
     /** Without srun, which most signals would kill, and its tasks, which the supervisor signals. */
-    private Stream<ProcessHandle> withDescendants(ProcessHandle root) {
-        Set<ProcessHandle> spared = new HashSet<>();
-        List<ProcessHandle> all =
-                Stream.concat(Stream.of(root), root.descendants()).toList();
-        all.stream().filter(process -> batch && isSrun(process)).forEach(srun -> {
+    private Stream<Long> withDescendants(long root, ProcessSnapshot processes, ProcessTable table) {
+        List<Long> all = Stream.concat(
+                        Stream.of(root), processes.descendants(root).stream().map(ProcessId::pid))
+                .toList();
+        Set<Long> spared = new HashSet<>();
+        all.stream().filter(pid -> batch && isSrun(table.commandLine(pid))).forEach(srun -> {
             spared.add(srun);
-            srun.descendants().forEach(spared::add);
+            processes.descendants(srun).forEach(process -> spared.add(process.pid()));
         });
-        return all.stream().filter(process -> !spared.contains(process));
+        return all.stream().filter(pid -> !spared.contains(pid));
     }
 
-    /** ProcessHandle cuts long command lines. */
-    private static boolean isSrun(ProcessHandle process) {
-        try {
-            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
-                    .contains("\0slurm\0srun\0");
-        } catch (IOException gone) {
-            return true;
-        }
+    private static boolean isSrun(List<String> commandLine) {
+        return Collections.indexOfSubList(commandLine, List.of("slurm", "srun")) > 0;
     }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /**
- * Sends a task its {@code timeLimitSignal} once for each time limit that it has, also across agent restarts. Agent thread only;
+ * Sends a task its {@code timeLimitSignal} once for each time limit that it has, also across agent restarts. Not thread-safe;
  * times are on the boot clock.
  */
 final class TimeLimitWarning {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Kills a process tree: one stop signal to each member, then SIGKILL after the grace period until none is left. Agent
- * thread only.
+ * Kills a process tree: one stop signal to each member, then SIGKILL after the grace period until none is left. Not
+ * thread-safe.
  *
  * <p>Processes that appear while a handler may be running get no stop signal, since they do the handler's work.
  *
@@ -68,13 +68,15 @@ final class TreeKiller {
      * @return whether the tree is confirmed empty: by two consecutive scans, since one can miss a new child
      */
     boolean signalRemaining(
-            List<ProcessId> members,
+            TaskMembers.Found found,
             Set<ProcessId> witnesses,
             Optional<ProcessId> draining,
             ProcessTable table,
             long nowMillis) {
+        List<ProcessId> members = found.members();
         if (members.isEmpty()) {
-            return ++emptyScans >= EMPTY_SCANS;
+            emptyScans = found.undecided().isEmpty() ? emptyScans + 1 : 0;
+            return emptyScans >= EMPTY_SCANS;
         }
         emptyScans = 0;
         boolean witnessesAlone = witnesses.containsAll(members);
@@ -102,10 +104,9 @@ final class TreeKiller {
                 members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
         for (ProcessId member : ordered) {
             boolean spared = witnesses.contains(member) && !outlasts(nowMillis);
-            // The scan may be stale and the PID reused.
-            if (!spared && table.isLive(member)) {
+            if (!spared) {
                 if (witnesses.contains(member) || kills(nowMillis)) {
-                    kill(member);
+                    table.kill(member);
                 } else if (!handled) {
                     signal(member, container, table);
                 }
@@ -129,7 +130,7 @@ final class TreeKiller {
             withoutHandler.add(member);
         }
         if (!init && !(program && dies)) {
-            ProcessHandle.of(member.pid()).ifPresent(ProcessHandle::destroy);
+            table.terminate(member);
         }
     }
 
@@ -141,12 +142,7 @@ final class TreeKiller {
                     .filter(member -> table.signals(member.pid())
                             .filter(SignalActions::first)
                             .isPresent())
-                    .filter(table::isLive)
-                    .forEach(TreeKiller::kill);
+                    .forEach(table::kill);
         }
-    }
-
-    private static void kill(ProcessId process) {
-        ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly);
     }
 }

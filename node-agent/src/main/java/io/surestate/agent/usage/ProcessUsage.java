@@ -1,9 +1,10 @@
 package io.surestate.agent.usage;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.surestate.agent.proc.ProcReader;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,24 +25,37 @@ record ProcessUsage(long cpuMillis, long memoryBytes) {
 
     private static final Pattern MEMORY = Pattern.compile("(?m)^Pss_(?:Anon|Shmem): +([0-9]+) kB");
 
-    /** Empty if the process is gone. */
-    static Optional<ProcessUsage> read(Path proc, long pid) {
+    /** The kernel walks all pages of a process to sum up its memory. */
+    private static final Duration MEMORY_PATIENCE = Duration.ofSeconds(10);
+
+    /** Returns the usage of each process, without those that are gone. A process whose memory map is locked shows no memory. */
+    static Map<Long, ProcessUsage> read(ProcReader reader, List<Long> pids) {
+        Map<Long, Optional<Long>> ticks = reader.readAll(pids, "stat", ProcessUsage::ticks, Duration.ZERO);
+        Map<Long, Long> memory = reader.readAll(pids, "smaps_rollup", ProcessUsage::bytes, MEMORY_PATIENCE);
+        Map<Long, ProcessUsage> usage = new HashMap<>();
+        ticks.forEach((pid, found) -> found.ifPresent(
+                used -> usage.put(pid, new ProcessUsage(used * TICK_MILLIS, memory.getOrDefault(pid, 0L)))));
+        return usage;
+    }
+
+    private static Optional<Long> ticks(String stat) {
         try {
-            String stat = Files.readString(proc.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
-            long ticks = Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
-                    .skip(TIMES)
-                    .limit(4)
-                    .mapToLong(Long::parseLong)
-                    .sum();
-            long kibibytes = MEMORY.matcher(
-                            Files.readString(proc.resolve(pid + "/smaps_rollup"), StandardCharsets.ISO_8859_1))
-                    .results()
-                    .mapToLong(line -> Long.parseLong(line.group(1)))
-                    .sum();
-            return Optional.of(new ProcessUsage(ticks * TICK_MILLIS, kibibytes << 10));
-        } catch (IOException | IndexOutOfBoundsException | NumberFormatException gone) {
+            return Optional.of(
+                    Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
+                            .skip(TIMES)
+                            .limit(4)
+                            .mapToLong(Long::parseLong)
+                            .sum());
+        } catch (IndexOutOfBoundsException | NumberFormatException gone) {
             return Optional.empty();
         }
+    }
+
+    private static long bytes(String rollup) {
+        return MEMORY.matcher(rollup)
+                .results()
+                .mapToLong(line -> Long.parseLong(line.group(1)) << 10)
+                .sum();
     }
 
     ProcessUsage plus(ProcessUsage other) {

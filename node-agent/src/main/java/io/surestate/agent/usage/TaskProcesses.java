@@ -2,9 +2,9 @@ package io.surestate.agent.usage;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.proc.ProcessId;
+import io.surestate.agent.proc.ProcessSnapshot;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.DesiredTask;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Finds the processes of running tasks: those in a task's session, and those that carry its token. May block. */
-public record TaskProcesses(Path proc, Function<DesiredTask, String> token) {
+public record TaskProcesses(ProcessTable table, Function<DesiredTask, String> token) {
     /** By allocation id, the oldest first. A task without any is left out. */
     public Map<String, List<ProcessId>> of(List<KnownTask> tasks) {
         Map<Long, String> bySession = new HashMap<>();
@@ -23,9 +23,13 @@ public record TaskProcesses(Path proc, Function<DesiredTask, String> token) {
             byToken.put(token.apply(task.desired()), task.allocationId());
         }
         Map<String, List<ProcessId>> found = new HashMap<>();
-        for (ProcessTable.Entry process : new ProcessTable(proc).scan()) {
-            Optional.ofNullable(bySession.get(process.session()))
-                    .or(() -> process.token().map(byToken::get))
+        ProcessSnapshot snapshot = table.scan();
+        Map<ProcessId, String> tokens = snapshot.tokens(snapshot.all().stream()
+                .filter(process -> !bySession.containsKey(process.stat().session()))
+                .toList());
+        for (ProcessTable.Entry process : snapshot.all()) {
+            Optional.ofNullable(bySession.get(process.stat().session()))
+                    .or(() -> Optional.ofNullable(tokens.get(process.id())).map(byToken::get))
                     .ifPresent(id -> found.computeIfAbsent(id, first -> new ArrayList<>())
                             .add(process.id()));
         }

@@ -2,6 +2,8 @@ package io.surestate.agent.usage;
 
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.proc.ProcessId;
+import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.StepLogFile;
 import io.surestate.api.UsageRules;
 import io.surestate.api.limits.AgentLimits;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class UsageMeter {
     private static final Logger LOG = LoggerFactory.getLogger(UsageMeter.class);
 
-    private final Path proc;
+    private final ProcessTable table;
     private final Path tasksDir;
     private final Function<DesiredTask, String> token;
     private final Supplier<List<DeviceTelemetry>> devices;
@@ -50,7 +52,7 @@ public final class UsageMeter {
     private record Sample(long millis, List<LiveUsage> tasks) {}
 
     public UsageMeter(
-            Path proc,
+            ProcessTable table,
             Path tasksDir,
             Function<DesiredTask, String> token,
             Supplier<List<DeviceTelemetry>> devices,
@@ -58,7 +60,7 @@ public final class UsageMeter {
             Function<String, Optional<ControlGroup>> groups) {
         this.groups = groups;
         this.steps = new StepRecords(tasksDir);
-        this.proc = proc;
+        this.table = table;
         this.tasksDir = tasksDir;
         this.token = token;
         this.devices = devices;
@@ -159,10 +161,15 @@ public final class UsageMeter {
     /** By allocation. */
     private Map<String, ProcessUsage> processes(List<KnownTask> tasks) {
         Map<String, ProcessUsage> used = new HashMap<>();
-        new TaskProcesses(proc, token)
-                .of(tasks)
-                .forEach((id, processes) -> processes.forEach(process -> ProcessUsage.read(proc, process.pid())
-                        .ifPresent(usage -> used.merge(id, usage, ProcessUsage::plus))));
+        Map<String, List<ProcessId>> members = new TaskProcesses(table, token).of(tasks);
+        Map<Long, ProcessUsage> byPid = ProcessUsage.read(
+                table.reader(),
+                members.values().stream()
+                        .flatMap(List::stream)
+                        .map(ProcessId::pid)
+                        .toList());
+        members.forEach((id, processes) -> processes.forEach(process -> Optional.ofNullable(byPid.get(process.pid()))
+                .ifPresent(usage -> used.merge(id, usage, ProcessUsage::plus))));
         return used;
     }
 

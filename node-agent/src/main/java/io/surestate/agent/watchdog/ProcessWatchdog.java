@@ -122,7 +122,8 @@ public final class ProcessWatchdog implements TaskWatchdog {
                 .ifPresent(beat -> beatMillis = beat);
         boolean running = text(settings.directory().resolve("pid"))
                 .flatMap(ProcessId::parse)
-                .filter(table::isRunning)
+                .flatMap(table::daemon)
+                .filter(stat -> !stat.isStopped())
                 .isPresent();
         return running && nowMillis - beatMillis < BEAT_MILLIS_MAX;
     }

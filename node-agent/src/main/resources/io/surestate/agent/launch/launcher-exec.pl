@@ -62,6 +62,21 @@ sub give_streams {
     chown $uid, -1, grep { -p $_ || -t $_ } \*STDIN, \*STDOUT, \*STDERR if $uid;
 }
 
+# Returns whether the plan's account, which this process has yet to become, can enter a directory.
+sub account_can_enter {
+    my ($plan, $directory) = @_;
+    return system(as_account($plan), 'sh', '-c', 'cd "$0" 2>/dev/null', $directory) == 0;
+}
+
+# Enters the working directory. If a file server denies that to root alone, returns options with which env does it as the account.
+sub enter_working_directory {
+    my ($plan, $record) = @_;
+    my ($directory) = @{ $plan->{folder} };
+    return if chdir $directory;
+    my $error = "working directory $directory: $!";
+    return @{ $plan->{account} } && account_can_enter($plan, $directory) ? ('-C', $directory) : refuse($record, $error);
+}
+
 # Moves on to the submit directory if the task's account can. While this process is not yet that account, returns options with which env does.
 sub enter_submit_directory {
     my ($plan, $record) = @_;
@@ -69,7 +84,7 @@ sub enter_submit_directory {
     my @as_account = as_account($plan);
     # A job's private /tmp is not the submitter's, and is deleted with the job.
     my $entered = !grep({ $_ eq $directory } @{ $plan->{private} })
-        && (@as_account ? system(@as_account, 'sh', '-c', 'cd "$0" 2>/dev/null', $directory) == 0 : chdir $directory);
+        && (@as_account ? account_can_enter($plan, $directory) : chdir $directory);
     if ($record && $entered) {
         note($record, "submit-directory\n");
     } elsif ($record) {
@@ -117,9 +132,7 @@ sub become {
     } elsif (my $error = $context{add_mounts} && attempt($context{add_mounts})) {
         fail($error);
     }
-    my ($directory) = @{ $plan->{folder} };
-    chdir $directory or refuse($context{record}, "working directory $directory: $!");
-    my @env_options = enter_submit_directory($plan, $context{record});
+    my @env_options = (enter_working_directory($plan, $context{record}), enter_submit_directory($plan, $context{record}));
     my @variables = @{ $plan->{variable} };
     my @before = map { ('taskset', '-c', $_) } @{ $plan->{cores} };
     push @before, $context{leader} ? ('nsenter', "--net=/proc/$context{leader}/ns/net") : @OWN_NETWORK if @{ $plan->{network} };

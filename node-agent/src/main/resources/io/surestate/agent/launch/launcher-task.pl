@@ -108,7 +108,7 @@ sub copier_plan {
 
 # Starts the writer of an output file. It is a process of the task, so the path is opened with no other rights, view and limits.
 sub start_copier {
-    my ($plan, $output, $errors) = @_;
+    my ($plan, $output, $errors, $record) = @_;
     my ($file) = @{ $plan->{ $output->{name} } } or return;
     $plan = copier_plan($plan) if @{ $plan->{copier} };
     pipe my $input, $output->{copy} or exit(1);
@@ -117,6 +117,8 @@ sub start_copier {
     open STDIN, '<&', $input or exit(1);
     open STDERR, '>&', $errors or exit(1);
     fail($error) if $error;
+    # It may hang before it carries the task's token, and must not open the file after the task has ended.
+    syswrite $record, process_line("$output->{name}-copier");
     start_session();
     attach_device_filter($plan->{door}[0], $_) for @{ $plan->{filter} };
     my @variables = ("PATH=$ENV{PATH}", 'LC_ALL=C.UTF-8', grep { /\A(?:SURESTATE_|SLURM_UMASK=0?[0-7]{1,3}\z)/ } @{ $plan->{variable} });
@@ -127,7 +129,7 @@ sub start_copier {
 # Copies both outputs until their last writer is gone, calling $look in between. Whenever the other one continues, the lengths of both
 # are first added to the stream "order".
 sub copy_outputs {
-    my ($part_bytes, $look, @outputs) = @_;
+    my ($part_bytes, $look, $send, @outputs) = @_;
     local $SIG{PIPE} = 'IGNORE';
     my $order = { name => 'order', parts => 2 };
     my $previous;
@@ -141,7 +143,7 @@ sub copy_outputs {
                 delete @$output{qw(from copy)};
                 next;
             }
-            if ($output->{copy} && !syswrite $output->{copy}, $data) {
+            if ($output->{copy} && !$send->($output->{copy}, $data)) {
                 delete $output->{copy};
                 $output->{warned} = 1;
                 $data .= $FILE_LOST;
@@ -193,7 +195,7 @@ sub launch {
     close $err_end;
     my $parts = $plan{parts}[0] // 2;
     my @outputs = ({ from => $out, name => 'stdout', parts => $parts }, { from => $err, name => 'stderr', parts => $parts });
-    $_->{copier} = start_copier(\%plan, $_, $file_errors_end) for @outputs;
+    $_->{copier} = start_copier(\%plan, $_, $file_errors_end, $record) for @outputs;
     close $file_errors_end;
     my ($ended_at, $synced);
     my $look = sub {
@@ -201,9 +203,20 @@ sub launch {
         # Children of the program may keep its outputs open for long.
         $synced ||= sync_record($record) if $ended_at && abs(time - $ended_at) > LOOK_SECONDS;
     };
-    copy_outputs($part_bytes, $look, @outputs);
+    # While the mark "flushing" exists the agent spares the copiers, so that the last output survives an outage of its file system.
+    my $send = sub {
+        mkdir 'flushing' if $ended_at;
+        my $sent = syswrite $_[0], $_[1];
+        rmdir 'flushing' if $ended_at;
+        return $sent;
+    };
+    copy_outputs($part_bytes, $look, $send, @outputs);
     $ended_at || ended($leader, $record, 0);
-    await_copier($_, $record, $part_bytes) for grep { $_->{copier} } @outputs;
+    if (my @copied = grep { $_->{copier} } @outputs) {
+        mkdir 'flushing';
+        await_copier($_, $record, $part_bytes) for @copied;
+        rmdir 'flushing';
+    }
     note($record, "copied\n");
     sync_record($record);
 }

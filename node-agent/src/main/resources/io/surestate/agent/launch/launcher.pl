@@ -5,7 +5,8 @@
 #   launcher.pl enter-container LEADER FILE WORD ...  does so with what FILE describes for a step's container; see image-mount.pl.
 #   launcher.pl forward LEADER PORT    joins the task likewise, and runs surestate-forward.
 #   launcher.pl forward-container PID PORT DOOR ...  runs that with the network, account and cgroups of a container's process.
-#   launcher.pl sandbox|checkpoints|archive ...  calls supervise, prepare_checkpoints or archive of sandbox.pl.
+#   launcher.pl sandbox|archive ...    calls supervise or archive of sandbox.pl.
+#   launcher.pl files                  makes the agent's calls on users' paths; see user-files.pl.
 #
 # The work is in launcher-spawn.pl, launcher-task.pl, launcher-exec.pl and launcher-enter.pl. A process loads all that it needs of them
 # when it starts, so an upgrade of the agent may replace them while it runs. They define their own constants, because the POSIX module
@@ -35,7 +36,7 @@ my %uses = (
     'forward-container' => sub { load('launcher-enter.pl'); Launcher::Enter::forward_container(@_) },
     sandbox             => sub { run_helper(sub { Sandbox::supervise(@ARGV) }) },
     archive             => sub { fail(attempt(sub { Sandbox::archive(@ARGV) })) },
-    checkpoints         => sub { run_helper(sub { Sandbox::prepare_checkpoints(@ARGV) }) },
+    files               => sub { load('user-files.pl'); Launcher::UserFiles::serve() },
 );
 my $use = shift @ARGV;
 $uses{$use}->(@ARGV);

@@ -37,6 +37,33 @@ sub resume_root {
     call(setgroups => 0, 0);
 }
 
+# Calls a function with an account's rights on files, or with this process's own if $ids is empty. It keeps the errno of a failure.
+sub as_account {
+    my ($ids, $function) = @_;
+    return scalar $function->() if !length $ids;
+    my $result;
+    my $succeeded = eval { assume_account($ids); $result = $function->(); 1 };
+    my ($error, $errno) = ($@, $! + 0);
+    resume_root();
+    $! = $errno;
+    return $succeeded ? $result : die $error;
+}
+
+# Calls it as the account, and as root if the account is denied. If both are, the error is the account's.
+sub as_account_or_agent {
+    my ($ids, $function) = @_;
+    my $result;
+    return $result if eval { $result = as_account($ids, $function); 1 };
+    my $error = $@;
+    return $!{EACCES} && eval { $result = $function->(); 1 } ? $result : die $error;
+}
+
+# Opens a file or directory that is to be mounted. Only asking for a directory makes an automounter mount it.
+sub open_source {
+    my ($path) = @_;
+    return eval { open_path($path, O_PATH | O_DIRECTORY) } // ($!{ENOTDIR} ? open_path($path, O_PATH) : die $@);
+}
+
 sub lock_sandboxes {
     my ($directory) = @_;
     mkdir parent_of($directory), 0700;
@@ -142,6 +169,12 @@ sub reserve_mount_point {
     }
 }
 
+# Makes a mount point inaccessible without a call to its file system. A private directory may hide it already.
+sub cover {
+    my ($mount_point) = @_;
+    eval { mount_new(tmpfs => $mount_point, 'mode=0,size=64k'); 1 } or $!{ENOENT} or die $@;
+}
+
 # Builds this process's view of the file system. Later mounts cover earlier ones.
 sub mount_view {
     my ($plan, $namespaces) = @_;
@@ -149,16 +182,21 @@ sub mount_view {
     unshare_mounts();
     my $umask = umask 022;
     my @private = grep { -d } @{ $plan->{private} };
-    my @kept = (@{ $plan->{share} }, @{ $plan->{expose} });
+    # While the file system of checkpointDir hangs, nothing on it can be looked up. It can only be covered as a whole.
+    my $answers = $plan->{tenants} && !$ENV{SURESTATE_CHECKPOINT_DIR_HANGS};
+    my @hidden = (($answers ? @{ $plan->{tenants} } : ()), @{ $plan->{hide} });
+    my @exposed = (@{ $plan->{expose} }, $answers ? @{ $plan->{tenant} // [] } : ());
+    my @kept = (@{ $plan->{share} }, @exposed);
     my %source = ((map { $_ => open_private($plan->{sandbox}[0], $_) } @private), map { $_ => open_path($_, O_PATH) } @kept);
     bind_handle($source{$_}, $_) for @private;
-    reserve_mount_point($_, @private) for @kept, @{ $plan->{hide} };
+    reserve_mount_point($_, @private) for @kept, @hidden;
     bind_handle($source{$_}, $_) for @{ $plan->{share} };
-    for my $path (@{ $plan->{hide} }) {
+    cover($_) for $answers ? () : @{ $plan->{cover} // [] };
+    for my $path (@hidden) {
         next if !-e $path;
         -d _ ? mount_new(tmpfs => $path, 'mode=755,size=64k') : bind_handle(open_path('/dev/null', O_PATH), $path);
     }
-    bind_handle($source{$_}, $_) for @{ $plan->{expose} };
+    bind_handle($source{$_}, $_) for @exposed;
     mount_new(mqueue => '/dev/mqueue') if -d '/dev/mqueue';
     mount_new(proc => '/proc');
     umask $umask;
@@ -172,9 +210,7 @@ sub pin_sources {
     mount_new(tmpfs => $pinned, 'mode=700');
     for my $pin (@{ $plan->{pin} }) {
         my ($opener, $path) = split / /, $pin, 2;
-        assume_account($plan->{ids}[0]) if $opener eq 'account';
-        my $handle = open_path($path, O_PATH);
-        resume_root();
+        my $handle = ($opener eq 'account' ? \&as_account : \&as_account_or_agent)->($plan->{ids}[0], sub { open_source($path) });
         readlink('/proc/self/fd/' . fileno $handle) eq $path or die "$path: replaced by a symbolic link\n";
         bind_handle($handle, "$pinned/" . $number++);
     }
@@ -203,33 +239,6 @@ sub isolating {
     eval { $step->(); 1 } and return;
     chomp(my $error = $@);
     die "cannot isolate the job: $error (expected: a node that permits namespaces, or drivers.isolateJobs: false)\n";
-}
-
-# Creates BASE/JOB/GROUP/INDEX as the account and sets uncommitted steps aside. Only in the agent's own BASE does root create JOB.
-sub prepare_checkpoints {
-    my ($ids, $creator, $base, $member, $resume_step, $attempt) = @_;
-    my ($uid, $gid) = split ' ', $ids;
-    my @names = split m{/}, $member;
-    assume_account($ids) if $creator eq 'account';
-    make_directories($base);
-    chdir $base or die "$base: $!\n";
-    if ($creator eq 'agent') {
-        mkdir $names[0], 0700;
-        $> != 0 or chown $uid, $gid, open_path($names[0], O_DIRECTORY | O_NOFOLLOW) or die "chown $names[0]: $!\n";
-        assume_account($ids);
-    }
-    for my $name (@names) {
-        $base .= "/$name";
-        mkdir $name, 0700 or $!{EEXIST} or die "$base: $!\n";
-        sysopen my $handle, $name, O_DIRECTORY | O_NOFOLLOW or die "$base: $!\n";
-        (stat $handle)[4] == $uid or die "$base: owned by another account\n";
-        chdir $handle or die "$base: $!\n";
-    }
-    opendir my $steps, '.' or die "$base: $!\n";
-    while (defined(my $step = readdir $steps)) {
-        next if $step !~ /\A[1-9][0-9]{0,17}\z/ || $step <= $resume_step;
-        rename $step, ".stale-$step-before-attempt-$attempt" or die "$base/$step: $!\n";
-    }
 }
 
 # Writes a path of a task's directory to standard output as a tar archive, or nothing if it is absent. Reads as the directory's owner and

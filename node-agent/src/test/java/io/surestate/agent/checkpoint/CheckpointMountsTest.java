@@ -2,6 +2,7 @@ package io.surestate.agent.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.agent.files.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ class CheckpointMountsTest {
     }
 
     private String problem(Path directory) {
-        return new CheckpointMounts(root.resolve("fstab"), root.resolve("mounts"), root.resolve("data"))
+        return new CheckpointMounts(
+                        root.resolve("fstab"), root.resolve("mounts"), root.resolve("data"), FileAccess.local())
                 .problem(directory);
     }
 

@@ -100,6 +100,7 @@ class NvidiaReadinessTest {
     }
 
     private void process(int pid, String name, String state) throws IOException {
+        write("proc/" + pid + "/comm", name + "\n");
         write("proc/" + pid + "/stat", pid + " (" + name + ") " + state + " 1".repeat(49));
     }
 

@@ -2,6 +2,7 @@ package io.surestate.agent.oci;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.agent.files.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class ContainerProgramsTest {
     }
 
     private int exitCodeOf(String program) throws IOException {
-        return new ContainerPrograms(node, root).exitCodeOf(program);
+        return new ContainerPrograms(node, root, FileAccess.local()).exitCodeOf(program);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.agent.files.FileAccess;
 import io.surestate.agent.host.Tools;
 import io.surestate.api.ImageName;
 import io.surestate.daemon.Program;
@@ -121,7 +122,10 @@ class LayerRulesTest {
     private Path unpackLayout() throws IOException {
         Path root = directory.resolve("rootfs");
         new ImageUnpacker(ROOT, 1 << 20)
-                .unpack(ImageLayout.read(new ImageName(directory + "/layout", "v1", "")), root, bytes -> {});
+                .unpack(
+                        ImageLayout.read(new ImageName(directory + "/layout", "v1", ""), FileAccess.local()),
+                        root,
+                        bytes -> {});
         return root;
     }
 

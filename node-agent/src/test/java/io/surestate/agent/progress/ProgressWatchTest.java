@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.host.Scripts;
+import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.proc.ProcessStat;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.supervision.RealProcesses;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +48,7 @@ class ProgressWatchTest {
 
     private DriverSettings settings;
     private ProgressWatch watch;
+    private boolean fileSystemHangs;
     private KnownTask task;
     private Path directory;
     private long now;
@@ -57,16 +61,18 @@ class ProgressWatchTest {
 
     private void open(long agentPid, String pattern) throws IOException {
         settings = RealProcesses.settings(root, root.getFileName().toString(), "one");
+        LauncherScripts.install(settings.scriptsDir());
         Path stacks = Files.writeString(root.resolve("stacks"), "#!/bin/sh\necho \"    pid$1 (train.py:1)\"\n");
         Scripts.makeExecutable(stacks);
         watch = new ProgressWatch(
                 settings,
                 new Diagnoser(
-                        new TaskProcesses(Path.of("/proc"), settings::token),
+                        new TaskProcesses(RealProcesses.TABLE, settings::token),
                         new Program(stacks.toString(), Program.Bounds.ofSystem(Duration.ofMinutes(1))),
                         List.of(),
                         Runnable::run,
-                        agentPid));
+                        agentPid),
+                allocation -> fileSystemHangs);
         DesiredTask desired = Tasks.withCheckpoints(Tasks.shell(1, ""), 5).toBuilder()
                 .setStallTimeoutMillis(TIMEOUT_MILLIS)
                 .setEndsOnStall(true)
@@ -86,6 +92,7 @@ class ProgressWatchTest {
 
     @AfterEach
     void end() {
+        settings.shares().helpers().close();
         processes.forEach(process -> {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
@@ -148,6 +155,28 @@ class ProgressWatchTest {
         append(directory.resolve("work/.surestate-progress"));
         assertThat(after(10)).isEmpty();
         assertThat(after(1)).extracting(QuietTask::getStartedUp).containsExactly(true);
+    }
+
+    @Test
+    void anOutageOfItsFileSystemIsNoStall() {
+        fileSystemHangs = true;
+        assertThat(after(30)).isEmpty();
+        fileSystemHangs = false;
+        assertThat(after(9)).isEmpty();
+        assertThat(after(2)).hasSize(1);
+    }
+
+    @Test
+    void aStackThatRootIsDeniedIsTakenAsTheAccount() throws IOException {
+        Assumptions.assumeTrue(Tools.find().privileged(), "only root can run programs as others");
+        Files.setAttribute(root, "unix:mode", 0755);
+        Files.writeString(root.resolve("stacks"), """
+    #!/bin/sh
+    [ "$(id -u)" != 0 ] || { echo "Permission Denied" >&2; exit 1; }
+    echo "    as_$(id -un) (train.py:1)"
+    """);
+        start("exec setpriv --reuid nobody --regid 65534 --clear-groups perl -e '$| = 1; print $/; sleep'");
+        assertThat(diagnose()).singleElement().asString().contains("as_nobody");
     }
 
     @Test
@@ -305,7 +334,7 @@ class ProgressWatchTest {
         Process second = start("echo; kill -STOP $$", "TORCHELASTIC_RUN_ID=r", "RANK=9");
         RealProcesses.await(
                 "stopped",
-                () -> ProcessStat.read(Path.of("/proc"), second.pid())
+                () -> ProcessStat.ofDaemon(Path.of("/proc"), second.pid())
                         .orElseThrow()
                         .isStopped());
         var unused = after(12);

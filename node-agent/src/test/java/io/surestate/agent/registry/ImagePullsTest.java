@@ -17,6 +17,7 @@ import io.surestate.agent.oci.Layouts;
 import io.surestate.agent.oci.RootFs;
 import io.surestate.agent.stage.Preparation;
 import io.surestate.agent.stage.TaskRunner;
+import io.surestate.agent.supervision.RealProcesses;
 import io.surestate.api.ImageReference;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.SecretValues;
@@ -409,9 +410,9 @@ class ImagePullsTest {
             });
             PullLeftovers own = new PullLeftovers(directory.resolve("cache"));
             Path credentials = own.newAuthFile();
-            new PullLeftovers(directory.resolve("another-agent")).remove();
+            new PullLeftovers(directory.resolve("another-agent")).remove(RealProcesses.TABLE);
             assertThat(credentials).exists();
-            own.remove();
+            own.remove(RealProcesses.TABLE);
             assertThat(credentials).doesNotExist();
             await().atMost(Duration.ofMinutes(2)).until(() -> inCache().isEmpty());
         }

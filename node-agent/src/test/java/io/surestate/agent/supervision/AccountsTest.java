@@ -9,7 +9,6 @@ import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.proc.ProcessScans;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskReport;
@@ -46,7 +45,7 @@ class AccountsTest {
                         "one",
                         new Accounts("", List.of("nobody", "no-such-account", "0")),
                         Isolation.none(NodeSpec::getDefaultInstance)),
-                new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
+                new ProcessScans(RealProcesses.TABLE, System::nanoTime),
                 new ProcessDriver.Workers(
                         Runnable::run, Runnable::run, Runnable::run, lookup -> lookups.execute(lookup)));
     }

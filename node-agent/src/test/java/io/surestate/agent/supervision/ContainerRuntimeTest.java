@@ -14,7 +14,6 @@ import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.proc.ProcessScans;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
@@ -76,7 +75,7 @@ class ContainerRuntimeTest {
                         new Isolation(Optional.of(KernelGroups.orSkip(nodeId)), () -> NODE, 60),
                         Optional.of(TestContainers.in(root, runtime.get(), all, all)),
                         Optional.empty()),
-                new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
+                new ProcessScans(RealProcesses.TABLE, System::nanoTime),
                 new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run));
         driver = staged.driver();
         runner = staged.runner();

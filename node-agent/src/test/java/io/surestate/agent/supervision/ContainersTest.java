@@ -21,7 +21,6 @@ import io.surestate.agent.oci.ContainerDrivers;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.Layouts;
 import io.surestate.agent.proc.ProcessScans;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
@@ -63,7 +62,7 @@ class ContainersTest {
             .build();
 
     private final String nodeId = UUID.randomUUID().toString();
-    private final ProcessScans scans = new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime);
+    private final ProcessScans scans = new ProcessScans(RealProcesses.TABLE, System::nanoTime);
 
     @TempDir
     Path root;

@@ -23,7 +23,6 @@ import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.proc.ProcessScans;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Prestart;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.v1.DesiredTask;
@@ -34,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -115,7 +115,7 @@ class ImexTasksTest {
             try (ProcessDriver driver = new ProcessDriver(
                     RealProcesses.settings(
                             data, nodeId, "one", Accounts.own(), sandbox(), isolation, containers, Optional.empty()),
-                    new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
+                    new ProcessScans(RealProcesses.TABLE, System::nanoTime),
                     new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run, Runnable::run),
                     UnaryOperator.identity(),
                     Prestart.of(List.of(stage)))) {
@@ -132,6 +132,15 @@ class ImexTasksTest {
                 assertThat(driver.tasks().get(0).report().getReason()).isEmpty();
                 String output = Files.readString(data.resolve("tasks/a-1/out/stdout.000000000"));
                 driver.forget("a-1");
+                RealProcesses.await(
+                        "no sandbox left",
+                        () -> Objects.requireNonNullElse(
+                                                data.resolve("sandboxes")
+                                                        .toFile()
+                                                        .list(),
+                                                new String[0])
+                                        .length
+                                == 0);
                 return output.strip();
             }
         }

@@ -10,7 +10,6 @@ import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.proc.ProcessScans;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.agent.usage.UsageMeter;
 import io.surestate.api.v1.CoreShare;
@@ -46,7 +45,7 @@ class IsolationTest {
             .build();
 
     private final String nodeId = UUID.randomUUID().toString();
-    private final ProcessScans scans = new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime);
+    private final ProcessScans scans = new ProcessScans(RealProcesses.TABLE, System::nanoTime);
 
     @TempDir
     Path root;
@@ -152,7 +151,7 @@ class IsolationTest {
 
     private UsageMeter meter() {
         return new UsageMeter(
-                Path.of("/proc"),
+                RealProcesses.TABLE,
                 root.resolve("tasks"),
                 task -> "none",
                 List::of,

@@ -37,7 +37,7 @@ class MeasuredUseTest {
 
     private UsageMeter meter() {
         return new UsageMeter(
-                Path.of("/proc"),
+                RealProcesses.TABLE,
                 root.resolve("tasks"),
                 task -> "none",
                 () -> readings,

@@ -5,7 +5,6 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessScans;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.TaskRunner;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.v1.TaskReport;
@@ -23,7 +22,7 @@ import java.util.function.Predicate;
 final class RealDriver implements AutoCloseable {
     private final Path root;
     private final String nodeId = UUID.randomUUID().toString();
-    private final ProcessScans scans = new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime);
+    private final ProcessScans scans = new ProcessScans(RealProcesses.TABLE, System::nanoTime);
     private final BiFunction<String, String, DriverSettings> settings;
     private StagedDriver staged;
 

@@ -3,6 +3,8 @@ package io.surestate.agent.supervision;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.surestate.agent.device.MpsDaemon;
+import io.surestate.agent.files.FileHelpers;
+import io.surestate.agent.files.SharedFileSystems;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
@@ -12,6 +14,8 @@ import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.RetentionPolicy;
 import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.launch.StopGrace;
+import io.surestate.agent.proc.ProcessId;
+import io.surestate.agent.proc.ProcessSnapshot;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.PortRange;
 import io.surestate.api.limits.JobLimits;
@@ -21,12 +25,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Waiting for real processes, and what a driver over them needs. */
 public final class RealProcesses {
+    /** Has a thread for each call that hangs. */
+    public static final Executor THREADS = Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work);
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    public static final ProcessTable TABLE = new ProcessTable(Path.of("/proc"), THREADS);
+
     private static final long GENEROUS_MILLIS = 30_000;
 
     private RealProcesses() {}
@@ -94,19 +109,24 @@ public final class RealProcesses {
                 mps,
                 new PortRange(20_000, 29_999),
                 List.of("127.0.0.1:7300"),
-                new RetentionPolicy(Duration.ofDays(1), 1L << 30, 32L << 20, 1L << 30));
+                new RetentionPolicy(Duration.ofDays(1), 1L << 30, 32L << 20, 1L << 30),
+                new SharedFileSystems(
+                        new FileHelpers(
+                                root.resolve("lib/launcher.pl"), Tools.find().privileged()),
+                        root.resolve("checkpoints"),
+                        THREADS));
     }
 
     /** Kills the tasks of an agent that is dead and has no watchdog, and waits until nothing is left that writes into its directory. */
     public static void killTasks(Path directory, String nodeId) {
-        ProcessTable table = new ProcessTable(Path.of("/proc"));
+
         await("no process left of " + directory, () -> {
-            List<ProcessTable.Entry> tasks = table.scan().stream()
-                    .filter(process -> process.token()
-                            .filter(token -> token.endsWith("/" + nodeId))
-                            .isPresent())
+            ProcessSnapshot processes = TABLE.scan();
+            List<ProcessId> tasks = processes.tokens(processes.all()).entrySet().stream()
+                    .filter(process -> process.getValue().endsWith("/" + nodeId))
+                    .map(Map.Entry::getKey)
                     .toList();
-            tasks.forEach(task -> ProcessHandle.of(task.id().pid()).ifPresent(ProcessHandle::destroyForcibly));
+            tasks.forEach(TABLE::kill);
             return tasks.isEmpty()
                     && ProcessHandle.allProcesses()
                             .noneMatch(process ->
@@ -115,6 +135,6 @@ public final class RealProcesses {
     }
 
     public static boolean lives(long pid) {
-        return new ProcessTable(Path.of("/proc")).identify(pid).isPresent();
+        return TABLE.identify(pid).isPresent();
     }
 }

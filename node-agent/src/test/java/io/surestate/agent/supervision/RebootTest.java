@@ -8,7 +8,6 @@ import io.surestate.agent.launch.LaunchPlan;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessId;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -98,7 +97,7 @@ class RebootTest {
             List<ProcessId> all =
                     List.of(record.launcher().orElseThrow(), record.leader().orElseThrow());
             all.forEach(id -> ProcessHandle.of(id.pid()).ifPresent(ProcessHandle::destroy));
-            RealProcesses.await("their end", () -> all.stream().noneMatch(new ProcessTable(Path.of("/proc"))::isLive));
+            RealProcesses.await("their end", () -> all.stream().noneMatch(RealProcesses.TABLE::isLive));
             assertThat(afterReboot(real).getState()).isEqualTo(TaskState.TASK_STATE_LOST);
         }
     }

@@ -21,7 +21,6 @@ import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.CdiSpecs;
 import io.surestate.agent.oci.ContainerDrivers;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.SubmitterIds;
@@ -145,7 +144,7 @@ class SandboxTest {
         }
         TaskExec exec = new TaskExec(
                 new StepImages(settings, new ContainerDrivers(new CdiSpecs(List.of()), Path.of("/")), 0),
-                new ProcessTable(Path.of("/proc")));
+                RealProcesses.TABLE);
         Process process = exec.enter("a-1", start.build());
         List<String> lines = process.inputReader().lines().toList();
         assertThat(exec.exitCode("a-1", start.build(), process.waitFor()))

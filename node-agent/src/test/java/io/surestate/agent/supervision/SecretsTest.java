@@ -17,7 +17,6 @@ import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.oci.CdiSpecs;
 import io.surestate.agent.oci.ContainerDrivers;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.secret.SecretStore;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EnvVar;
@@ -131,7 +130,7 @@ class SecretsTest {
         assertThat(stray).doesNotExist();
         Process exec = new TaskExec(
                         new StepImages(settings, new ContainerDrivers(new CdiSpecs(List.of()), Path.of("/")), 0),
-                        new ProcessTable(Path.of("/proc")))
+                        RealProcesses.TABLE)
                 .enter(
                         "a-1",
                         ExecStart.newBuilder()
@@ -176,7 +175,7 @@ class SecretsTest {
     @Test
     void aTaskThatIsForgottenBeforeItIsPreparedLeavesNoValues() throws IOException {
         List<Runnable> late = new ArrayList<>();
-        real.restart("two", new ProcessDriver.Workers(late::add, late::add, Runnable::run, Runnable::run));
+        real.restart("two", new ProcessDriver.Workers(late::add, Runnable::run, Runnable::run, Runnable::run));
         real.runner().start(task("", "true", ByteString.copyFromUtf8(VALUE)).build(), any -> true);
         real.driver().stop("a-1", 0);
         real.awaitState("a-1", TaskState.TASK_STATE_CANCELLED);

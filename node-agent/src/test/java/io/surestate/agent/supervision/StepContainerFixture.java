@@ -17,6 +17,7 @@ import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.CdiSpecs;
 import io.surestate.agent.oci.ContainerDrivers;
+import io.surestate.agent.proc.ProcessSnapshot;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
@@ -133,7 +134,7 @@ abstract class StepContainerFixture {
 
     Process exec(ExecStart.Builder start) throws IOException {
         ContainerDrivers drivers = new ContainerDrivers(new CdiSpecs(List.of(root.resolve("cdi"))), root);
-        return new TaskExec(new StepImages(settings, drivers, 1 << 30), new ProcessTable(Path.of("/proc")))
+        return new TaskExec(new StepImages(settings, drivers, 1 << 30), RealProcesses.TABLE)
                 .enter("a-1", start.build());
     }
 
@@ -184,13 +185,12 @@ abstract class StepContainerFixture {
     }
 
     List<Long> processes(String program) {
-        ProcessTable table = new ProcessTable(Path.of("/proc"));
-        return table.scan().stream()
-                .filter(entry -> entry.token()
-                        .filter(token -> token.endsWith(real.nodeId()))
-                        .isPresent())
-                .map(entry -> entry.id().pid())
-                .filter(pid -> table.runs(pid, program))
+        ProcessTable table = RealProcesses.TABLE;
+        ProcessSnapshot all = table.scan();
+        return all.tokens(all.all()).entrySet().stream()
+                .filter(entry -> entry.getValue().endsWith(real.nodeId()))
+                .map(entry -> entry.getKey().pid())
+                .filter(pid -> table.commandLine(pid).indexOf(program) == 0)
                 .toList();
     }
 }

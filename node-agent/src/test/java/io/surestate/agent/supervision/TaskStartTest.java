@@ -84,7 +84,7 @@ class TaskStartTest {
     @Test
     void aStartThatTakesLongToPrepareIsNotGivenUp() {
         Deque<Runnable> slow = new ArrayDeque<>();
-        real.restart("two", new ProcessDriver.Workers(slow::add, slow::add, Runnable::run, Runnable::run));
+        real.restart("two", new ProcessDriver.Workers(slow::add, Runnable::run, Runnable::run, Runnable::run));
         real.driver().start(ENDS);
         long now = RealProcesses.nowMillis();
         real.driver().poll(now);
@@ -99,7 +99,7 @@ class TaskStartTest {
 
     @Test
     void aStartThatIsNeverPreparedIsGivenUpAndSaysSo() {
-        real.restart("two", new ProcessDriver.Workers(hangs -> {}, hangs -> {}, Runnable::run, Runnable::run));
+        real.restart("two", new ProcessDriver.Workers(hangs -> {}, Runnable::run, Runnable::run, Runnable::run));
         real.driver().start(ENDS);
         real.driver().poll(0);
         real.driver().poll(3_600_000);

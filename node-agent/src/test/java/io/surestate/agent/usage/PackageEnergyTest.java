@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
@@ -52,7 +53,12 @@ class PackageEnergyTest {
     void jobEnergiesPlusIdleMatchTheCounters() throws IOException {
         write("devices/system/cpu/online", "0-3");
         UsageMeter meter = new UsageMeter(
-                root.resolve("proc"), root, task -> "none", List::of, new PackageEnergy(root), id -> Optional.empty());
+                new ProcessTable(root.resolve("proc"), Runnable::run),
+                root,
+                task -> "none",
+                List::of,
+                new PackageEnergy(root),
+                id -> Optional.empty());
         meter.measured(List.of(task(1, TaskState.TASK_STATE_RUNNING, 0), task(2, TaskState.TASK_STATE_RUNNING, 0)));
         long joules = 0;
         double idle = 0;

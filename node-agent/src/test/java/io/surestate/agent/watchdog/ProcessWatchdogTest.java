@@ -9,7 +9,6 @@ import io.surestate.agent.cgroup.KernelGroups;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.net.ProcUptime;
 import io.surestate.agent.proc.ProcessId;
-import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.supervision.RealProcesses;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -50,7 +49,7 @@ class ProcessWatchdogTest {
         ProcessWatchdog watchdog = new ProcessWatchdog(
                 new ProcessWatchdog.Settings(
                         root.resolve("keeper"), root.resolve("tasks"), nodeId, "boot", NOBODY, true),
-                new ProcessTable(Path.of("/proc")));
+                RealProcesses.TABLE);
         watchdog.update(1, List.of(new GuardedTask("a-1", 7)));
         watchdog.alive(0);
 
@@ -71,7 +70,7 @@ class ProcessWatchdogTest {
 
             ProcessWatchdog watchdog = new ProcessWatchdog(
                     new ProcessWatchdog.Settings(keeper, root.resolve("tasks"), "node", "boot", NOBODY, false),
-                    new ProcessTable(Path.of("/proc")));
+                    RealProcesses.TABLE);
 
             RealProcesses.await("a beat or its end", () -> watchdog.alive(upMillis()) || !unit.isAlive());
             assertThat(unit.isAlive()).isTrue();
@@ -90,7 +89,7 @@ class ProcessWatchdogTest {
             ProcessWatchdog watchdog = new ProcessWatchdog(
                     new ProcessWatchdog.Settings(
                             disk.resolve("keeper"), disk.resolve("tasks"), nodeId, "boot", NOBODY, true),
-                    new ProcessTable(Path.of("/proc")));
+                    RealProcesses.TABLE);
             ProcessBuilder builder = new ProcessBuilder("cat");
             builder.environment().put("SURESTATE_TOKEN", "a-1/7/" + nodeId);
             Process task = builder.start();
@@ -108,7 +107,7 @@ class ProcessWatchdogTest {
             ProcessWatchdog next = new ProcessWatchdog(
                     new ProcessWatchdog.Settings(
                             disk.resolve("keeper"), disk.resolve("tasks"), nodeId, "boot", NOBODY, true),
-                    new ProcessTable(Path.of("/proc")));
+                    RealProcesses.TABLE);
             assertThat(next.lastDeadlineMillis()).isEqualTo(first + 3_600_000);
 
             assertThat(watchdog.update(1, List.of(new GuardedTask("a-1", 7)))).isTrue();
@@ -136,7 +135,7 @@ class ProcessWatchdogTest {
             Files.writeString(keeper.resolve("boot"), "boot\n");
             ProcessWatchdog watchdog = new ProcessWatchdog(
                     new ProcessWatchdog.Settings(keeper, directory.getParent(), nodeId, "boot", NOBODY, true),
-                    new ProcessTable(Path.of("/proc")));
+                    RealProcesses.TABLE);
             List<GuardedTask> guarded = List.of(new GuardedTask("a-1", 7));
             watchdog.update(1, guarded);
             watchdog.update(upMillis() + 3_600_000, guarded);

@@ -1,0 +1,118 @@
+package io.surestate.agent.files;
+
+import io.grpc.Attributes;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads paths that a user or the operator has named, with an account's rights. A helper process makes each call, because a thread
+ * can neither change its account nor be killed. A call may never return, so it must not run on a thread that others wait for.
+ * {@link FileHelpers} makes instances. Thread-safe.
+ */
+public final class UserFiles implements FileAccess {
+    private static final int READ_BYTES = 256 << 10;
+
+    private final FileHelpers helpers;
+    private final String ids;
+    private final boolean orAgent;
+
+    UserFiles(FileHelpers helpers, String ids, boolean orAgent) {
+        this.helpers = helpers;
+        this.ids = ids;
+        this.orAgent = orAgent;
+    }
+
+    @Override
+    public Optional<Attributes> attributes(Path path, LinkOption... options) throws IOException {
+        try {
+            long[] fields = Stream.of(text("attributes", path, options.length == 0 ? 1 : 0)
+                            .split(" ", -1))
+                    .mapToLong(Long::parseLong)
+                    .toArray();
+            return Optional.of(new Attributes((int) fields[0], fields[1], fields[2]));
+        } catch (NoSuchFileException | NotDirectoryException absent) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public List<String> list(Path directory, int limit) throws IOException {
+        return Stream.of(text("list", directory, limit).split("\0", -1))
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
+    @Override
+    public String readLink(Path link) throws IOException {
+        return text("read-link", link);
+    }
+
+    @Override
+    public Path realPath(Path path) throws IOException {
+        return Path.of(text("real-path", path));
+    }
+
+    /** Returns at most so many bytes of a file, and none at its end. */
+    public byte[] read(Path file, long offset, int length) throws IOException {
+        return call("read", file, offset, length);
+    }
+
+    @Override
+    public InputStream open(Path file) {
+        return new BufferedInputStream(
+                new InputStream() {
+                    private long position;
+
+                    @Override
+                    public int read(byte[] buffer, int offset, int length) throws IOException {
+                        byte[] part = UserFiles.this.read(file, position, length);
+                        System.arraycopy(part, 0, buffer, offset, part.length);
+                        position += part.length;
+                        return part.length == 0 && length > 0 ? -1 : part.length;
+                    }
+
+                    @Override
+                    public int read() throws IOException {
+                        byte[] one = new byte[1];
+                        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+                    }
+                },
+                READ_BYTES);
+    }
+
+    /** Returns once the server of this path has answered. A refusal is an answer too. */
+    void probe(Path path) {
+        try {
+            var unused = call("probe", path);
+        } catch (IOException answered) {
+            // Whoever uses the path reports the error.
+        }
+    }
+
+    private String text(String operation, Path path, long... arguments) throws IOException {
+        return new String(call(operation, path, arguments), StandardCharsets.UTF_8);
+    }
+
+    private byte[] call(String operation, Path path, long... arguments) throws IOException {
+        List<String> words = LongStream.of(arguments).mapToObj(Long::toString).toList();
+        try {
+            return helpers.call(ids, operation, path, words).resultFor(path);
+        } catch (AccessDeniedException denied) {
+            if (!orAgent) {
+                throw denied;
+            }
+            return helpers.call("", operation, path, words).resultFor(path);
+        }
+    }
+}

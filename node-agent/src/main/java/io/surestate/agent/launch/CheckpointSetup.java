@@ -1,0 +1,76 @@
+package io.surestate.agent.launch;
+
+import io.surestate.agent.checkpoint.CheckpointDirectory;
+import io.surestate.agent.checkpoint.CheckpointPreflight;
+import io.surestate.agent.host.Account;
+import io.surestate.api.v1.DesiredTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Checks and prepares the checkpoint directory of a task, with the rights of its account. It may hang with that directory.
+ *
+ * @param account is empty for a task that runs as the agent does
+ */
+record CheckpointSetup(DriverSettings settings, DesiredTask task, Optional<Account> account) {
+    /** Refuses a task whose checkpoints this node does not see, before anything is created among them. */
+    void check(CheckpointDirectory checkpoints) throws IOException {
+        CheckpointPreflight.check(
+                task,
+                checkpoints,
+                settings.checkpointRoot(task),
+                settings.dataDir(),
+                settings.shares().helpers().forTask(account));
+    }
+
+    /** Creates the directory, and sets the steps after the committed one aside, unless the start is given up first. */
+    void prepare(TaskDirectory directory, CompletableFuture<Void> givenUp) throws IOException {
+        String creator = task.getPrincipal().isEmpty()
+                ? "anonymous"
+                : settings.usesDefaultCheckpoints(task) ? "agent" : "account";
+        if (creator.equals("agent")) {
+            createTenantDirectory(settings, task);
+        }
+        try {
+            settings.shares()
+                    .helpers()
+                    .changeForTask(
+                            settings.token(task),
+                            givenUp,
+                            "checkpoints",
+                            settings.checkpointBase(task),
+                            List.of(
+                                    DriverSettings.checkpointMember(task).toString(),
+                                    creator,
+                                    account.map(Account::ids).orElse(""),
+                                    Long.toString(task.getResumeStep()),
+                                    Integer.toString(
+                                            task.getAllocation().getTask().getAttempt()),
+                                    directory.path().toAbsolutePath().toString()));
+        } catch (IOException e) {
+            throw refusal(
+                    e,
+                    "writable by "
+                            + account.map(own -> "account " + own.name())
+                                    .orElse("the agent, also if the file server squashes root"));
+        }
+    }
+
+    /** Creates the directory that the task's tenant has in {@code checkpointDir}, and returns it. */
+    static Path createTenantDirectory(DriverSettings settings, DesiredTask task) throws IOException {
+        Path own = settings.tenantCheckpoints().resolve(task.getTenant());
+        try {
+            settings.shares().helpers().change("tenant", own);
+        } catch (IOException e) {
+            throw refusal(e, "a checkpointDir that the agent can write, which with root_squash takes mode 1777");
+        }
+        return own;
+    }
+
+    private static IOException refusal(IOException cause, String expected) {
+        return new IOException("checkpoint directory: " + cause.getMessage() + " (expected: " + expected + ")", cause);
+    }
+}
