@@ -52,7 +52,7 @@ configure_agent() {
 clusterId: lab
 servers: ["$host_address:7300"]
 dataDir: /var/lib/surestate-agent
-drivers: {controlGroups: REQUIRED, user: nobody, users: [daemon], images: [$shared], mounts: [$shared]${1:+, $1}}
+drivers: {controlGroups: "${cgroups:-REQUIRED}", user: nobody, users: [daemon], images: [$shared, $nfs], mounts: [$shared, $nfs]${1:+, $1}}
 hooks: {prolog: {program: /usr/local/sbin/lab-prolog}, attach: {program: $volume_hook}, detach: {program: $volume_hook}}
 YAML
   # The optimizing compiler and the bytecode verifier slow down the start under emulation.
@@ -69,4 +69,4 @@ restart_agent() {
   say "the agent is ready"
 }
 
-is_node_ready() { client sinfo --noheader --format %T 2>/dev/null | grep -qxE 'idle|mixed|allocated'; }
+is_node_ready() { client sinfo --nodes lab --noheader --format %T 2>/dev/null | grep -qxE 'idle|mixed|allocated'; }

@@ -43,6 +43,7 @@ class PythonLintTest {
                 "--isolated",
                 "--select=E4,E7,E9,F",
                 "src/test/python",
+                Repository.file(".ci/lab.d/jobs").toString(),
                 "src/test/workflows/with_batchspawner.py");
     }
 

@@ -1,0 +1,142 @@
+# shellcheck shell=bash disable=SC2154,SC2016,SC2034
+# Checks on NFS 4.2 with root_squash. NFS-Ganesha serves a home of mode 700 from the host, and systemd automounts it on the node.
+# The host has the home at the same path, so it can be a second node, on which a gang goes on.
+
+checks+=(nfs_container nfs_outage nfs_cut_off nfs_without_cgroups)
+nfs=$state/homes
+home=$nfs/nobody
+
+start_nfs() {
+  has_ended nfs || return 0
+  local programs=$cache/nfs
+  "$repository/.ci/daemons" "$programs" nfs-ganesha nfs-ganesha-vfs
+  install -d -o nobody -m 700 "$home" "$home/project"
+  echo samples >"$home/project/dataset"
+  cat >"$state/ganesha.conf" <<CONF
+NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Plugins_Dir = "$programs/usr/lib/x86_64-linux-gnu/ganesha"; }
+NFSV4 { Graceless = true; UseGetpwnam = true; Only_Numeric_Owners = true; RecoveryRoot = "$state/nfs-clients"; }
+NFS_KRB5 { Active_krb5 = false; }
+MDCACHE { Dir_Chunk = 0; }
+EXPORT {
+  Export_Id = 1; Path = "$nfs"; Pseudo = /homes; Access_Type = RW; SecType = sys; Attr_Expiration_Time = 0;
+  Squash = root_squash; Anonymous_Uid = 61234; Anonymous_Gid = 61234; FSAL { Name = VFS; }
+}
+CONF
+  start_process nfs env LD_LIBRARY_PATH="$programs/usr/lib/ganesha:$programs/usr/lib/x86_64-linux-gnu" \
+    "$programs/usr/bin/ganesha.nfsd" -F -L STDOUT -f "$state/ganesha.conf" -p "$state/ganesha.lock"
+  await 60 grep -q "NFS SERVER INITIALIZED" "$state/nfs.log" || die "NFS-Ganesha did not start: $(tail -n 3 "$state/nfs.log")"
+  on_node sh -ec 'modprobe --all nfsv4 autofs4; mkdir -p "$1"; mount -t tmpfs -o mode=755 homes "$1"; mkdir "$1/nobody"; cd /run/systemd/system
+    unit=$(systemd-escape --path "$1/nobody")
+    printf "[Mount]\nWhat=$2:/homes/nobody\nWhere=$1/nobody\nType=nfs4\nOptions=vers=4.2,hard,actimeo=1,addr=$2,clientaddr=10.0.2.15\n" >"$unit.mount"
+    printf "[Automount]\nWhere=$1/nobody\n" >"$unit.automount"
+    systemctl daemon-reload; systemctl start "$unit.automount"' - "$nfs" "$host_address"
+}
+
+signal_nfs() { kill -s "$1" "$(cut -d' ' -f1 "$state/nfs.pid")"; }
+
+job_status() { client curl --noproxy '*' --silent --fail "http://127.0.0.1:7302/v1/jobs/$job" | jq -er ".status | $1 | select(.)"; }
+
+has_condition() { client ssctl get node lab | grep -F "filesystem:$home"; }
+
+has_no_condition() { ! has_condition; }
+
+# Starts two ranks with their directory, output and checkpoints in the home, and waits for a committed step.
+start_gang() {
+  start_nfs
+  trap 'signal_nfs CONT; touch finish; on_node nft delete table cut >/dev/null || true; stop_process second-node; client ssctl job events "$job"' EXIT
+  cp "$parts/jobs/train.py" .
+  client ssctl job submit -f - <<JOB
+name: $job
+groups:
+  - {name: rank, count: 2, resources: {cpu: 500m, memory: 128Mi}, command: [/usr/bin/python3, $PWD/train.py, $PWD],
+     workingDir: $home/project, output: $job-%t.out}
+checkpoint: {interval: 1s, where: $home/project}
+JOB
+  await 300 job_status '.checkpoint.step >= 3'
+}
+
+# Stops the file server, and waits until a process of the gang holds the lock that a read of its environment takes.
+begin_outage() {
+  signal_nfs STOP
+  await 120 on_node sh -c 'timeout -s KILL 5 cat "/proc/$1/environ" >/dev/null; [ $? = 137 ]' - "$(<loader-1-0)"
+}
+
+finish_gang() {
+  touch finish
+  await 300 job_status '.phase == "SUCCEEDED"'
+  expect "$home/project/$job-0.out" "attempt $1 has finished"
+  expect "$home/project/$job-1.out" "attempt $1 has finished"
+}
+
+check_nfs_container() {
+  start_nfs
+  on_node systemctl stop "$(systemd-escape --path --suffix mount "$home")"
+  run_job --image "$image" --mount "$nfs:/homes" -- cat /homes/nobody/project/dataset | tee job.out
+  expect job.out samples
+  on_node sh -c 'ls "$1" 2>&1 | grep "Permission denied"' - "$home"
+  cp -r "$shared/image" "$home/"
+  on_node systemctl stop "$(systemd-escape --path --suffix mount "$home")"
+  client timeout 600 ssctl job submit --wait -f - <<JOB
+name: $job-2
+groups:
+  - {name: main, image: "$home/image:rdma", mounts: [{source: $home}], workingDir: $home/project,
+     command: [sh, -c, "cp dataset \$SURESTATE_CHECKPOINT_DIR/4"]}
+checkpoint: {interval: 1s, where: $home/project}
+JOB
+  job=$job-2 job_status '.checkpoint.step == 4'
+}
+
+check_nfs_outage() {
+  local step
+  start_gang
+  begin_outage
+  job=$job-other run_job --cpu 500m -- true
+  await 120 has_condition
+  client ssctl job submit -f - <<<"{name: $job-needs, command: [cat, dataset], workingDir: $home/project}"
+  await 60 client sh -c 'ssctl get job "$1" | grep "does not answer on 1 node"' - "$job-needs"
+  restart_agent
+  step=$(job_status .checkpoint.step)
+  signal_nfs CONT
+  await 300 job_status ".checkpoint.step > $step + 2"
+  job=$job-needs await 300 job_status '.phase == "SUCCEEDED"'
+  finish_gang 1
+}
+
+start_second_node() {
+  printf '%s\n' "clusterId: lab" "nodeName: second" "address: $host_address" "servers: ['$host_address:7300']" "dataDir: $state/second" \
+    "drivers: {controlGroups: 'OFF', user: nobody}" >"$state/second.yaml"
+  start_process second-node "$state/surestate/bin/surestate-agent" --config "$state/second.yaml"
+  await 120 client sh -c 'ssctl get node second | grep -w READY'
+  client ssctl node uncordon second
+}
+
+check_nfs_cut_off() {
+  local step
+  start_gang
+  start_second_node
+  begin_outage
+  on_node nft "add table cut; add chain cut out { type filter hook output priority 0; }; add rule cut out tcp dport 7300 drop"
+  step=$(job_status .checkpoint.step)
+  await 600 test -s ticks-2-0 -a -s ticks-2-1
+  signal_nfs CONT
+  on_node nft delete table cut
+  await 300 is_node_ready
+  await 120 on_node sh -c '! pgrep -u nobody'
+  await 120 has_no_condition
+  finish_gang 2
+  expect "$home/project/$job-0.out" "attempt 2 begins at $step"
+  # The first attempt has not run since the second began.
+  expect earlier-2-0 "$(cat ticks-1-* | wc -c)"
+  expect earlier-2-1 "$(cat ticks-1-* | wc -c)"
+  client ssctl node cordon second --reason "its check has ended"
+}
+
+check_nfs_without_cgroups() {
+  local name
+  cgroups=OFF configure_agent ""
+  for name in outage cut_off; do
+    mkdir -m 777 $name
+    (cd $name || exit; job=$job-${name/_/-}; "check_nfs_$name")
+  done
+  configure_agent ""
+}
