@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 /** Removes what differs between two runs of the same version: ids, times, ports and measurements. The form of a value stays. */
 final class Normalizer {
     /** These are measured or learned in the background, or belong to the shell, so a run may lack them. */
-    private static final Pattern INCIDENTAL =
-            Pattern.compile("_|CPULoad|.*\\.(telemetry|sizes|predictedRunTime|productive|load|pid|wallOffsetMillis)\\b.*");
+    private static final Pattern INCIDENTAL = Pattern.compile(
+            "_|CPULoad|.*\\.(telemetry|sizes|predictedRunTime|productive|load|pid|wallOffsetMillis)\\b.*");
 
     /** These are random, or name the version. */
     private static final Pattern OPAQUE = Pattern.compile("Version|SURESTATE_TOKEN|\\.version|(\\.nodes\\[\\d+])?\\.id"
