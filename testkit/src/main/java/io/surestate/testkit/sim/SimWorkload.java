@@ -62,8 +62,8 @@ final class SimWorkload {
                 : job;
         job = settings.has(SimFeature.STALLS) ? SimStalls.watched(job) : job;
         job = settings.has(SimFeature.JOB_CLASSES) ? SimClasses.classed(job, random) : job;
-        job = settings.has(SimFeature.RERUNS) ? SimReruns.varied(job, random) : job;
         job = world.budgets().varied(job);
+        job = settings.has(SimFeature.RERUNS) ? SimReruns.varied(job, random) : job;
         return licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(job) : job;
     }
 
