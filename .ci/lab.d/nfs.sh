@@ -43,7 +43,7 @@ has_no_condition() { ! has_condition; }
 # Starts two ranks with their directory, output and checkpoints in the home, and waits for a committed step.
 start_gang() {
   start_nfs
-  trap 'signal_nfs CONT; touch finish; on_node nft delete table cut >/dev/null || true; stop_process second-node; client ssctl job events "$job"' EXIT
+  trap 'signal_nfs CONT; touch finish; on_node nft delete table cut >/dev/null || true; stop_second_node' EXIT
   cp "$parts/jobs/train.py" .
   client ssctl job submit -f - <<JOB
 name: $job
@@ -110,6 +110,11 @@ start_second_node() {
   client ssctl node uncordon second
 }
 
+stop_second_node() {
+  has_ended second-node || client ssctl node cordon second --reason "its check has ended"
+  stop_process second-node
+}
+
 check_nfs_cut_off() {
   local step
   start_gang
@@ -124,11 +129,12 @@ check_nfs_cut_off() {
   await 120 on_node sh -c '! pgrep -u nobody'
   await 120 has_no_condition
   finish_gang 2
-  expect "$home/project/$job-0.out" "attempt 2 begins at $step"
+  # The node's kernel has now sent the cached output of the first attempt, which can overwrite the first line of the second.
+  expect resumed-2-0 "$step"
+  expect resumed-2-1 "$step"
   # The first attempt has not run since the second began.
   expect earlier-2-0 "$(cat ticks-1-* | wc -c)"
   expect earlier-2-1 "$(cat ticks-1-* | wc -c)"
-  client ssctl node cordon second --reason "its check has ended"
 }
 
 check_nfs_without_cgroups() {

@@ -40,6 +40,7 @@ if os.fork() == 0:
     load_data()
 threading.Thread(target=tick, daemon=True).start()
 step = int(Path(os.environ["SURESTATE_CHECKPOINT"]).read_text()) if os.environ["SURESTATE_CHECKPOINT"] else 0
+(notes / f"resumed-{attempt}-{rank}").write_text(str(step))
 print(f"attempt {attempt} begins at {step}", flush=True)
 while not (notes / "finish").exists():
     step += 1
