@@ -6,9 +6,12 @@ import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.TaskGroup;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the paths of its node that a task names, and names the condition of a node on which such a path hangs. Pure. */
 public final class TaskPaths {
@@ -21,20 +24,37 @@ public final class TaskPaths {
 
     /** Returns absolute paths and perhaps {@link #CHECKPOINT_DIR}. What only the task's program opens is not among them. */
     public static List<String> of(TaskGroup group, Optional<CheckpointPolicy> checkpoint) {
-        List<String> paths = new ArrayList<>(List.of(group.getOutput(), group.getError()));
-        if (group.getImage().isEmpty()) {
-            paths.add(group.getWorkingDir().isEmpty() ? group.getSubmitDir() : group.getWorkingDir());
-            group.getCommandList().stream().findFirst().ifPresent(paths::add);
-        } else if (!group.getOutput().isEmpty() || !group.getError().isEmpty()) {
-            paths.add(group.getSubmitDir());
+        boolean onHost = group.getImage().isEmpty();
+        String directory = onHost && !group.getWorkingDir().isEmpty() ? group.getWorkingDir() : group.getSubmitDir();
+        List<String> paths = new ArrayList<>();
+        Stream.of(group.getOutput(), group.getError())
+                .filter(file -> !file.isEmpty())
+                .forEach(
+                        file -> paths.add(file.startsWith("/") || directory.isEmpty() ? file : directory + "/" + file));
+        if (onHost || !paths.isEmpty()) {
+            paths.add(directory);
         }
+        group.getCommandList().stream().findFirst().filter(program -> onHost).ifPresent(paths::add);
         addContainer(paths, group.getImage(), group.getMountsList());
         group.getInitContainersList().forEach(init -> addContainer(paths, init.getImage(), init.getMountsList()));
         paths.removeIf(path -> !path.startsWith("/"));
         checkpoint
                 .map(CheckpointPolicy::getWhere)
                 .ifPresent(where -> paths.add(where.isEmpty() ? CHECKPOINT_DIR : where));
-        return paths;
+        return paths.stream().map(TaskPaths::normalize).toList();
+    }
+
+    /** Works on the text, since a path of the node need not be valid in the server's locale. */
+    private static String normalize(String path) {
+        Deque<String> names = new ArrayDeque<>();
+        for (String name : path.split("/", -1)) {
+            if (name.equals("..")) {
+                names.pollLast();
+            } else if (!name.isEmpty() && !name.equals(".")) {
+                names.add(name);
+            }
+        }
+        return (path.startsWith("/") ? "/" : "") + String.join("/", names);
     }
 
     private static void addContainer(List<String> paths, String image, List<Mount> mounts) {

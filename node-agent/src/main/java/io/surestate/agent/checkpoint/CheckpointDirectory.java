@@ -45,12 +45,18 @@ public record CheckpointDirectory(Path path) {
         return false;
     }
 
-    /** Returns the published steps among a bounded number of entries. */
+    /** Returns the published steps among a bounded number of entries, ascending. The newest is never a link that leads nowhere. */
     List<Long> steps(FileAccess files) throws IOException {
-        return names(path, files).stream()
+        List<Long> steps = names(path, files).stream()
                 .filter(STEP.asMatchPredicate())
                 .map(Long::valueOf)
+                .sorted()
                 .toList();
+        int count = steps.size();
+        while (count > 0 && !files.exists(path.resolve(steps.get(count - 1).toString()))) {
+            count--;
+        }
+        return steps.subList(0, count);
     }
 
     private static List<String> names(Path directory, FileAccess files) throws IOException {

@@ -42,7 +42,7 @@ public record CheckpointMounts(Path fstab, Path mounts, Path dataDir, FileAccess
         } catch (NotDirectoryException e) {
             return e.getFile() + " is not a directory";
         } catch (IOException e) {
-            return directory + " cannot be checked: " + e;
+            return directory + " cannot be checked: " + e.getMessage();
         }
     }
 

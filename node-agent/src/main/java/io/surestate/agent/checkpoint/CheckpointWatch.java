@@ -53,7 +53,7 @@ public final class CheckpointWatch {
         }
         files.execute(() -> {
             try {
-                List<Long> steps = directory.steps(access()).stream().sorted().toList();
+                List<Long> steps = directory.steps(access());
                 kept = steps.stream()
                         .skip(Math.max(0, steps.size() - AgentLimits.KEPT_STEPS_MAX))
                         .toList();

@@ -15,6 +15,7 @@ final class FileHelper implements AutoCloseable {
     private static final int ENOENT = 2;
     private static final int EACCES = 13;
     private static final int ENOTDIR = 20;
+    private static final int ELOOP = 40;
 
     private final Process process;
 
@@ -32,6 +33,7 @@ final class FileHelper implements AutoCloseable {
         byte[] resultFor(Path path) throws IOException {
             return switch (errno) {
                 case ENOENT -> throw new NoSuchFileException(path.toString(), null, "No such file or directory");
+                case ELOOP -> throw new NoSuchFileException(path.toString(), null, "Too many levels of symbolic links");
                 case EACCES -> throw new AccessDeniedException(path.toString(), null, "Permission denied");
                 case ENOTDIR -> throw new NotDirectoryException(path.toString());
                 default -> result();

@@ -92,4 +92,17 @@ class CheckpointPreflightTest {
             assertThat(real.report("a-1").getKeptStepsList()).containsExactly(35L, 36L);
         }
     }
+
+    @Test
+    void aLinkThatLeadsNowhereIsNoStep() {
+        try (RealDriver real = new RealDriver(root)) {
+            real.driver()
+                    .start(Tasks.withCheckpoints(
+                            Tasks.shell(1, "cd $SURESTATE_CHECKPOINT_DIR; : >1; ln -s 1 2; ln -s none 3; ln -s 4 4"),
+                            0));
+            real.awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
+            assertThat(real.report("a-1").getCheckpointStep()).isEqualTo(2);
+            assertThat(real.report("a-1").getKeptStepsList()).containsExactly(1L, 2L);
+        }
+    }
 }

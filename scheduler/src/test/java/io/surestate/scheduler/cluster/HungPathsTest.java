@@ -49,4 +49,14 @@ class HungPathsTest {
         cluster.run(job);
         assertThat(cluster.waitReason("trainer")).isEqualTo("FILE_SYSTEM " + hung);
     }
+
+    @ParameterizedTest
+    @CsvSource({"//home//a/, ''", "/./home, ''", "/tmp, /usr/../home/log", "/, home/log", "/tmp, ../home/log"})
+    void theSpellingOfAPathDoesNotMatter(String directory, String output) {
+        cluster.conditions("h-1", "filesystem:/home");
+        Job.Builder job = job("writer", 2, directory);
+        job.getSpecBuilder().getGroupsBuilder(0).setOutput(output);
+        cluster.run(job);
+        assertThat(cluster.waitReason("writer")).isEqualTo("FILE_SYSTEM /home");
+    }
 }

@@ -13,13 +13,14 @@ final class RestartAdmission {
         int after = spec.getCheckpoint().getRollBackAfter();
         int attempts = spec.getRetry().getMaxAttempts();
         Problems.range("checkpoint.rollBackAfter", after, 0, JobLimits.ATTEMPTS_MAX - 2);
-        if (after > 0 && attempts < after + 2) {
+        if (!spec.getNoRequeue() && after > 0 && attempts < after + 2) {
             throw Problems.invalid("retry.maxAttempts: " + attempts + " (expected: at least " + (after + 2)
                     + ", so that one is left after checkpoint.rollBackAfter)");
         }
         if (spec.getNoRequeue()) {
             exclude("retry.maxAttempts above 1", attempts > 1);
             exclude("retry.exitCodes.ignore", spec.getRetry().getExitCodes().getIgnoreCount() > 0);
+            exclude("checkpoint.rollBackAfter", after > 0);
             exclude("movable", spec.getMovable());
             exclude("minCount", spec.getGroupsList().stream().anyMatch(GroupSize::elastic));
             exclude("spares", spec.getGroupsList().stream().anyMatch(group -> group.getSpares() > 0));

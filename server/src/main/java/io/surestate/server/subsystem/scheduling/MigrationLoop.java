@@ -178,7 +178,7 @@ public final class MigrationLoop implements Controller {
             return Optional.of("it is being stopped");
         }
         if (job.getSpec().getNoRequeue()) {
-            return Optional.of("it has noRequeue, so it runs to its end");
+            return Optional.of("it has noRequeue, so it runs to its end or to the deadline of the drain");
         }
         if (!job.getSpec().getScheduler().equals(SchedulingLoop.SCHEDULER)) {
             return Optional.of("its scheduler, " + job.getSpec().getScheduler() + ", moves it");
