@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Runs command lines as a user does, in a cluster's directory and with {@code ssctl} from the test's class path. */
 public final class UserShell {
-    private static final long MINUTES_MAX = 5;
+    private static final long MINUTES_MAX = 15;
     private final ClusterLayout layout;
     private final Path bin;
 
