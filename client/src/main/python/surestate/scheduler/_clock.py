@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, overload
 
 from ._proto import Message, enum
 
@@ -17,7 +17,13 @@ class AssignableProperty:
         self._compute = compute
         self.__doc__ = compute.__doc__
 
-    def __get__(self, job: object, owner: type | None = None) -> Any:
+    @overload
+    def __get__(self, job: None, owner: type | None = None) -> AssignableProperty: ...
+
+    @overload
+    def __get__(self, job: object, owner: type | None = None) -> int: ...
+
+    def __get__(self, job: object, owner: type | None = None) -> AssignableProperty | int:
         return self if job is None else self._compute(job)
 
 
