@@ -1,28 +1,35 @@
 package io.surestate.api;
 
 import io.surestate.api.limits.JobLimits;
-import java.util.Arrays;
-import java.util.StringJoiner;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A set of array indices, written as in Slurm: {@code 1,3,10-20:2}. Immutable. */
+/**
+ * Holds a set of array indices, written as in Slurm: {@code 1,3,10-20:2}. The state machine reads and writes such a text for each
+ * element that changes, so the set is kept as ranges, and the cost of that does not grow with the size of a range. Immutable.
+ */
 public final class IndexSet {
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9})(?::([0-9]{1,9}))?)?");
+    private static final Comparator<IndexRange> BY_FIRST = Comparator.comparingInt(IndexRange::first);
 
-    private final int[] sorted;
+    private final List<IndexRange> ranges;
+    private final int size;
 
-    private IndexSet(int[] sorted) {
-        this.sorted = sorted;
+    private IndexSet(IndexRange.Merger merger) {
+        this.ranges = merger.ranges();
+        this.size = ranges.stream().mapToInt(IndexRange::size).sum();
     }
 
     public static IndexSet of(IntStream indices) {
-        int[] all = indices.sorted().toArray();
-        return new IndexSet(IntStream.range(0, all.length)
-                .filter(at -> at == 0 || all[at] != all[at - 1])
-                .map(at -> all[at])
-                .toArray());
+        IndexRange.Merger merger = new IndexRange.Merger();
+        indices.sorted().distinct().forEachOrdered(merger::add);
+        return new IndexSet(merger);
     }
 
     /**
@@ -31,7 +38,8 @@ public final class IndexSet {
      * @throws IllegalArgumentException with a message for the user
      */
     public static IndexSet parse(String text) {
-        IntStream.Builder indices = IntStream.builder();
+        List<IndexRange> ranges = new ArrayList<>();
+        boolean ascending = true;
         long count = 0;
         for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             Matcher range = RANGE.matcher(part.strip());
@@ -46,11 +54,15 @@ public final class IndexSet {
                     count <= JobLimits.ARRAY_ELEMENTS_MAX,
                     text,
                     "at most " + JobLimits.ARRAY_ELEMENTS_MAX + " elements");
-            for (int index = first; index <= last; index += step) {
-                indices.add(index);
-            }
+            ascending &= ranges.isEmpty() || ranges.get(ranges.size() - 1).last() < first;
+            ranges.add(new IndexRange(first, last - (last - first) % step, step));
         }
-        return of(indices.build());
+        if (!ascending) {
+            return of(ranges.stream().flatMapToInt(IndexRange::stream));
+        }
+        IndexRange.Merger merger = new IndexRange.Merger();
+        ranges.forEach(range -> merger.addAll(range.first(), range.last(), range.step()));
+        return new IndexSet(merger);
     }
 
     private static void require(boolean holds, String text, String expected) {
@@ -60,47 +72,50 @@ public final class IndexSet {
     }
 
     public int size() {
-        return sorted.length;
+        return size;
     }
 
     public boolean contains(int index) {
-        return Arrays.binarySearch(sorted, index) >= 0;
+        int found = Collections.binarySearch(ranges, IndexRange.of(index), BY_FIRST);
+        int before = -found - 2;
+        return found >= 0 || (before >= 0 && ranges.get(before).contains(index));
     }
 
     /** The lowest index of a set that is not empty. */
     public int min() {
-        return sorted[0];
+        return ranges.get(0).first();
     }
 
     /** The highest index of a set that is not empty. */
     public int max() {
-        return sorted[sorted.length - 1];
+        return ranges.get(ranges.size() - 1).last();
     }
 
     /** Ascending. */
     public IntStream stream() {
-        return Arrays.stream(sorted);
+        return ranges.stream().flatMapToInt(IndexRange::stream);
     }
 
     public IndexSet minus(IndexSet other) {
-        return new IndexSet(stream().filter(index -> !other.contains(index)).toArray());
+        IndexRange.Merger merger = new IndexRange.Merger();
+        int[] removed = other.stream().toArray();
+        int next = 0;
+        for (IndexRange range : ranges) {
+            int from = range.first();
+            for (; next < removed.length && removed[next] <= range.last(); next++) {
+                if (range.contains(removed[next])) {
+                    merger.addAll(from, removed[next] - range.step(), range.step());
+                    from = removed[next] + range.step();
+                }
+            }
+            merger.addAll(from, range.last(), range.step());
+        }
+        return new IndexSet(merger);
     }
 
     /** The replicated state stores this text, so changing it needs a feature level. */
     @Override
     public String toString() {
-        StringJoiner text = new StringJoiner(",");
-        int first = 0;
-        while (first < sorted.length) {
-            int step = first + 1 < sorted.length ? sorted[first + 1] - sorted[first] : 0;
-            int last = first;
-            while (last + 1 < sorted.length && sorted[last + 1] - sorted[last] == step) {
-                last++;
-            }
-            boolean range = step == 1 || last - first >= 2;
-            text.add(sorted[first] + (range ? "-" + sorted[last] + (step == 1 ? "" : ":" + step) : ""));
-            first = (range ? last : first) + 1;
-        }
-        return text.toString();
+        return ranges.stream().map(IndexRange::toString).collect(Collectors.joining(","));
     }
 }
