@@ -190,6 +190,9 @@ public record AgentConfig(
      *     Default: none.
      * @param isolateJobs Give each authenticated job its own processes, shared memory and temporary directories. Such
      *     jobs fail if that is impossible, so an agent that is not root needs {@code false}. Default: {@code true}.
+     * @param waitForCheckpointDir Whether an isolated task without checkpoints waits while {@code checkpointDir} hangs, if several
+     *     principals or tenants have its account. With {@code false} it starts, and that whole file system stays closed to it.
+     *     Default: {@code true}.
      * @param rdma Which tasks may use the RDMA adapters. {@code AUTO}: all, but those of isolated jobs only with
      *     {@code network: RDMA}. {@code ALWAYS}: all. {@code REQUESTED}: those with {@code network: RDMA}, on the NICs
      *     whose bandwidth they hold. {@code NEVER}: none. Default: {@code AUTO}.
@@ -208,6 +211,7 @@ public record AgentConfig(
             @Nullable Map<String, String> accounts,
             @Nullable Map<String, String> tenantAccounts,
             @Nullable Boolean isolateJobs,
+            @Nullable Boolean waitForCheckpointDir,
             @Nullable RdmaPolicy rdma) {
         private static final long PROCESSES_MAX_DEFAULT = 16_384;
         private static final long PROCESSES_MAX_MAX = 4_194_304;
@@ -236,6 +240,7 @@ public record AgentConfig(
             tenantAccounts = accountMap("drivers.tenantAccounts", tenantAccounts);
             tenantAccounts.keySet().forEach(tenant -> refuse(Names.subdomainProblem("drivers.tenantAccounts", tenant)));
             isolateJobs = isolateJobs == null || isolateJobs;
+            waitForCheckpointDir = waitForCheckpointDir == null || waitForCheckpointDir;
             rdma = rdma == null ? RdmaPolicy.AUTO : rdma;
             runtime = orEmpty(runtime);
             images = absolute("drivers.images", images);
@@ -254,7 +259,8 @@ public record AgentConfig(
         }
 
         static Drivers ordinary() {
-            return new Drivers(null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            return new Drivers(
+                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
     }
 

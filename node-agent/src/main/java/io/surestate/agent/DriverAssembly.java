@@ -67,6 +67,7 @@ final class DriverAssembly {
                             + " (expected: none, as the agent does not run as root or setpriv and unshare of util-linux are missing)");
         }
         Path checkpointDir = Path.of(set(config.checkpointDir())).toAbsolutePath();
+        SandboxPolicy sandbox = sandboxPolicy(config, found, identity);
         return new DriverSettings(
                 agent.dataDir().tasks(),
                 agent.data("lib"),
@@ -80,7 +81,7 @@ final class DriverAssembly {
                         set(config.stopGraceMax()).toMillis()),
                 new Tools(found.missing(), found.taskset() && set(drivers.pinCores()), found.privileged()),
                 accounts,
-                sandboxPolicy(config, found, identity),
+                sandbox,
                 isolation(drivers, identity.nodeId(), node),
                 containers,
                 Optional.of(set(drivers.mpsPipeDirectory()))
@@ -93,6 +94,7 @@ final class DriverAssembly {
                 new SharedFileSystems(
                         new FileHelpers(agent.data("lib").resolve(Spawner.LAUNCHER), found.privileged()),
                         checkpointDir,
+                        task -> set(drivers.waitForCheckpointDir()) && sandbox.needsCheckpointView(task),
                         agent.threads().workers()));
     }
 

@@ -66,6 +66,7 @@ class AgentConfigTest {
                                 Map.of("oidc:a@b.c", "al"),
                                 Map.of("ml", "bob"),
                                 false,
+                                true,
                                 RdmaPolicy.NEVER),
                         Duration.ofSeconds(2),
                         Duration.ofMinutes(5),

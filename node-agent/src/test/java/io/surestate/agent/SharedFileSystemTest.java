@@ -56,6 +56,7 @@ class SharedFileSystemTest {
     private AgentProgram program;
     private FakeLeader leader;
     private int tasks;
+    private String moreDriverKeys = "";
 
     @BeforeEach
     void export() throws IOException {
@@ -82,8 +83,8 @@ class SharedFileSystemTest {
         program.start("""
     checkpointDir: /mnt/checkpoints
     stopGrace: 1s
-    drivers: {controlGroups: "%s", users: [nobody], accounts: {alice: nobody, bob: daemon, carol: daemon}, images: [/mnt], mounts: [/]}
-    """.formatted(cgroups), share.enter());
+    drivers: {controlGroups: "%s", users: [nobody], accounts: {alice: nobody, bob: daemon, carol: daemon}, images: [/mnt], mounts: [/]%s}
+    """.formatted(cgroups, moreDriverKeys), share.enter());
         await("hello", () -> leader.hellos.size() > hellos);
     }
 
@@ -233,7 +234,24 @@ class SharedFileSystemTest {
     }
 
     @Test
+    void aTaskOfASharedAccountWaitsForItsViewOfTheCheckpoints() throws IOException {
+        startAgent("OFF");
+        share.stop();
+        String bob = want(task("bob", "ls /mnt/checkpoints/tenants"));
+        run(task("alice", "true"));
+        await(
+                "its wait",
+                () -> leader.waits.stream().anyMatch(wait -> wait.getMessage().equals("the file system of /mnt")));
+
+        share.resume();
+
+        program.awaitState(bob, TaskState.TASK_STATE_SUCCEEDED);
+        assertThat(printed(bob, "stdout")).isEqualTo("of-bob");
+    }
+
+    @Test
     void anOutageHoldsUpOnlyTheTasksThatNeedTheShare() throws IOException {
+        moreDriverKeys = ", waitForCheckpointDir: false";
         startAgent("OFF");
         String trainer = run(checkpointsAt("", task("alice", UNTIL_GO + ": >$SURESTATE_CHECKPOINT_DIR/5")));
         DesiredTask.Builder printing = task("alice", UNTIL_GO + "echo result");

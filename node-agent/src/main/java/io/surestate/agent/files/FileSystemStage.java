@@ -50,11 +50,12 @@ public final class FileSystemStage implements TaskStage {
     @Override
     public Preparation prepare(DesiredTask task) {
         String id = task.getAllocation().getId();
-        List<Path> named = paths.computeIfAbsent(id, first -> shares.pathsOf(task));
-        if (named.isEmpty() || !nodeHasShares) {
+        paths.computeIfAbsent(id, first -> shares.pathsOf(task));
+        List<Path> needed = nodeHasShares ? shares.neededToStart(task) : List.of();
+        if (needed.isEmpty()) {
             return Preparation.READY;
         }
-        var found = probes.computeIfAbsent(id, first -> probe(named));
+        var found = probes.computeIfAbsent(id, first -> probe(needed));
         if (!found.isDone()) {
             return new Preparation.Waiting("its file systems");
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -31,11 +32,18 @@ public final class SharedFileSystems {
 
     private final FileHelpers helpers;
     private final Path checkpointDir;
+    private final Predicate<DesiredTask> waitsForCheckpointDir;
     private final Executor threads;
     private final Map<Path, CompletableFuture<Void>> probes = new ConcurrentHashMap<>();
 
-    /** Takes an executor that has a thread for each probe. */
-    public SharedFileSystems(FileHelpers helpers, Path checkpointDir, Executor threads) {
+    /**
+     * Takes an executor that has a thread for each probe.
+     *
+     * @param waitsForCheckpointDir selects the tasks that cannot start without that directory, even if they have no checkpoints
+     */
+    public SharedFileSystems(
+            FileHelpers helpers, Path checkpointDir, Predicate<DesiredTask> waitsForCheckpointDir, Executor threads) {
+        this.waitsForCheckpointDir = waitsForCheckpointDir;
         this.helpers = helpers;
         this.checkpointDir = checkpointDir;
         this.threads = threads;
@@ -54,6 +62,14 @@ public final class SharedFileSystems {
                         ? Stream.of(checkpointDir)
                         : MountTable.parse(path).stream())
                 .toList();
+    }
+
+    /** Returns the paths that must answer before a task starts. */
+    List<Path> neededToStart(DesiredTask task) {
+        return waitsForCheckpointDir.test(task)
+                ? Stream.concat(pathsOf(task).stream(), Stream.of(checkpointDir))
+                        .toList()
+                : pathsOf(task);
     }
 
     /** Probes the shared file systems of these paths. Returns the probes, by the part of each path that leads to its file system. */
@@ -82,11 +98,11 @@ public final class SharedFileSystems {
         return answer;
     }
 
-    /** Returns the shared file system of {@code checkpointDir}, unless the task names a path on it, and so needs it anyway. */
+    /** Returns the shared file system of {@code checkpointDir}, unless the task needs it anyway. */
     public Optional<MountTable.Share> unneededCheckpointShare(DesiredTask task) {
         MountTable mounts = MountTable.read();
         return mounts.shareOf(checkpointDir)
-                .filter(share -> pathsOf(task).stream()
+                .filter(share -> neededToStart(task).stream()
                         .flatMap(path -> mounts.shareOf(path).stream())
                         .noneMatch(own -> own.mountPoint().equals(share.mountPoint())));
     }

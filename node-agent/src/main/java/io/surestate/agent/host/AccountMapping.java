@@ -68,9 +68,15 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
         return new TaskDeniedException(Names.message(field, value, expected));
     }
 
-    /** Returns whether several principals or tenants have this account, so that file modes do not keep them apart. */
-    public boolean isShared(String account) {
-        return Collections.frequency(byPrincipal.values(), account) + Collections.frequency(byTenant.values(), account)
-                > 1;
+    /** Returns whether several principals or tenants have the task's account, so that file modes do not keep them apart. It never blocks. */
+    public boolean isShared(DesiredTask task) {
+        String principal = task.getPrincipal();
+        String account = task.getLogin()
+                ? principal
+                : byPrincipal.getOrDefault(principal, byTenant.getOrDefault(task.getTenant(), principal));
+        return !principal.isEmpty()
+                && Collections.frequency(byPrincipal.values(), account)
+                                + Collections.frequency(byTenant.values(), account)
+                        > 1;
     }
 }

@@ -152,7 +152,7 @@ final class Sandbox {
             add(fields, optionalShare.isPresent() ? "tenant" : "expose", ownTenantCheckpoints());
             add(fields, optionalShare.isPresent() ? "tenants" : "hide", List.of(tenantCheckpoints()));
         }
-        if (optionalShare.isPresent() && policy.accounts().isShared(account.name())) {
+        if (optionalShare.isPresent() && policy.accounts().isShared(task)) {
             Path mountPoint = optionalShare.get().mountPoint();
             add(fields, "cover", List.of(mountPoint));
             if (outage) {

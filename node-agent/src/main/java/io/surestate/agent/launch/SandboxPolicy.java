@@ -1,6 +1,7 @@
 package io.surestate.agent.launch;
 
 import io.surestate.agent.host.AccountMapping;
+import io.surestate.api.v1.DesiredTask;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,4 +19,9 @@ public record SandboxPolicy(
         boolean isolate,
         List<Path> secrets,
         List<Path> shared,
-        Optional<JobCredentials> credentials) {}
+        Optional<JobCredentials> credentials) {
+    /** Returns whether nothing but the task's view of {@code checkpointDir} keeps it from the checkpoints of others. */
+    public boolean needsCheckpointView(DesiredTask task) {
+        return isolate && task.getGroup().getImage().isEmpty() && accounts.isShared(task);
+    }
+}

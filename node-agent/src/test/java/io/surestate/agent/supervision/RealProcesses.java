@@ -114,6 +114,7 @@ public final class RealProcesses {
                         new FileHelpers(
                                 root.resolve("lib/launcher.pl"), Tools.find().privileged()),
                         root.resolve("checkpoints"),
+                        sandbox::needsCheckpointView,
                         THREADS));
     }
 
