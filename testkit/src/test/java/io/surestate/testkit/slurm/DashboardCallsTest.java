@@ -29,7 +29,7 @@ class DashboardCallsTest extends TwoNodeSlurm {
                 scontrol show node n2 | grep -c " Arch=$(uname -m) "
                 sacct -B -j $id | tail -n1
                 SLURM_TIME_FORMAT=%s sacct -nPX -j $id -o Submit,End | tr 0-9 9
-                names() { echo $(sinfo -V | cut -d' ' -f1) $(sacct -nPX -j $id -o Cluster) $(sinfo -h -o %V); }
+                names() { echo $(ssctl --timeout 1m slurm sinfo -V | cut -d' ' -f1) $(sacct -nPX -j $id -o Cluster) $(sinfo -h -o %V); }
                 names
                 admin ssctl cluster queue --strict-slurm true >&2
                 names
