@@ -21,7 +21,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "..scheduler.view",
-                    "..scheduler.cluster",
+                    "..scheduler.cluster..",
                     "..scheduler.virtual",
                     "..scheduler.estimate",
                     "..scheduler.power",
@@ -33,7 +33,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "io.surestate.statemachine..",
                     "..scheduler.view",
-                    "..scheduler.cluster",
+                    "..scheduler.cluster..",
                     "..scheduler.virtual",
                     "..scheduler.estimate",
                     "..scheduler.power",

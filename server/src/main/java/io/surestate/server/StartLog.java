@@ -3,7 +3,7 @@ package io.surestate.server;
 import io.surestate.server.replication.log.Leadership;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateEngine;
-import io.surestate.statemachine.state.Counts;
+import io.surestate.statemachine.state.value.Counts;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.Consumer;

@@ -16,7 +16,7 @@ import io.surestate.statemachine.row.StoredState;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
-import io.surestate.statemachine.state.Invariants;
+import io.surestate.statemachine.state.value.Invariants;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.SnapshotDirectory;
 import io.surestate.statemachine.store.StateStore;

@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.surestate.api.v1.JobStatusOrBuilder;
 import io.surestate.statemachine.job.JobTransition;
-import io.surestate.statemachine.state.JobState;
+import io.surestate.statemachine.state.value.JobState;
 
 @AnalyzeClasses(packages = "io.surestate.statemachine", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -42,9 +42,9 @@ class ArchitectureTest {
     static final ArchRule DECISIONS_DO_NOT_KNOW_ROWS_OR_STORES = noClasses()
             .that()
             .resideInAnyPackage(
-                    "..statemachine.state",
+                    "..statemachine.state..",
                     "..statemachine.decision",
-                    "..statemachine.job",
+                    "..statemachine.job..",
                     "..statemachine.node",
                     "..statemachine.ledger",
                     "..statemachine.cluster",
@@ -73,7 +73,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES =
-            slices().matching("io.surestate.statemachine.(*)..").should().beFreeOfCycles();
+            slices().matching("io.surestate.statemachine.(**)").should().beFreeOfCycles();
 
     private static DescribedPredicate<JavaAccess<?>> statusMethod(String names) {
         return DescribedPredicate.describe(

@@ -11,7 +11,7 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.ReleaseAllocationsRequest;
 import io.surestate.bench.harness.ReadyNodes;
-import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.value.Amounts;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.util.List;

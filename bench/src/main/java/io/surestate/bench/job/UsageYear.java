@@ -12,7 +12,7 @@ import io.surestate.log.v1.PutLossSums;
 import io.surestate.log.v1.PutUsageSums;
 import io.surestate.log.v1.UsageAccount;
 import io.surestate.log.v1.UsageDay;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import io.surestate.testkit.cluster.ClusterLayout;
 import java.io.IOException;
 import java.time.Duration;

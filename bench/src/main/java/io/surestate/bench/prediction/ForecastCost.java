@@ -9,7 +9,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Task;
 import io.surestate.bench.harness.IntegerArgument;
-import io.surestate.scheduler.cluster.JobArrivals;
+import io.surestate.scheduler.cluster.job.JobArrivals;
 import io.surestate.scheduler.demand.DemandModel;
 import io.surestate.scheduler.demand.DemandReport;
 import io.surestate.scheduler.demand.HourlyUsage;

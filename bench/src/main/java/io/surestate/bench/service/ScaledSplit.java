@@ -25,7 +25,7 @@ import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.pool.NodeSize;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import io.surestate.scheduler.view.DomainViews;
 import io.surestate.statemachine.pool.BootHistory;
 import io.surestate.statemachine.pool.NodeSize;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;

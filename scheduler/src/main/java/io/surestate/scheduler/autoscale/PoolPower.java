@@ -7,7 +7,7 @@ import io.surestate.statemachine.pool.ScalePoolHandler;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

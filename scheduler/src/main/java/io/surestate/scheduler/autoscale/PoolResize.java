@@ -3,7 +3,7 @@ package io.surestate.scheduler.autoscale;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

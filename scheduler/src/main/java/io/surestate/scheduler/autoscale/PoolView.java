@@ -7,7 +7,7 @@ import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -14,6 +14,17 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.HeadReservations;
+import io.surestate.scheduler.cluster.backfill.RunningEnds;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.PastJobs;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.PlannedGang;
+import io.surestate.scheduler.cluster.pending.SuspectNodes;
+import io.surestate.scheduler.cluster.preemption.Preemptor;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
@@ -460,7 +471,7 @@ public final class ClusterQueue {
         return predict(history, job);
     }
 
-    static OptionalLong predict(RunHistory history, Job job) {
+    public static OptionalLong predict(RunHistory history, Job job) {
         long predicted =
                 history.predict(QueueOrder.AREA_LEARNED.prediction(), JobFacts.queued(0, job, Quantities.ZERO));
         return predicted < QueuedJob.UNLIMITED && job.getSpec().getType() != JobType.JOB_TYPE_SERVICE

@@ -1,6 +1,10 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
+import io.surestate.scheduler.cluster.backfill.HeadReservations;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.PresentViews;
 
 /**

@@ -5,6 +5,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.QuotaAccounts;

@@ -1,5 +1,7 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.scheduler.cluster.pending.RequestClass;
+
 /**
  * Bounds the failed placement searches of one pass, since the leader also serves heartbeats. Of the classes that are
  * known to be feasible, the first in the queue are always searched, and the rest in turns. The other classes are new,
@@ -26,7 +28,7 @@ final class SearchBudget {
     private long newestSerialMin;
 
     private boolean exceeded;
-    /** Holds the {@link UsageTracker#releaseCount} at which the present round began. */
+    /** Holds the {@link io.surestate.scheduler.cluster.usage.UsageTracker#releaseCount} at which the present round began. */
     private long roundStartedAtRelease;
 
     void beginPass(long releaseCount, int nodes, long classesCreated) {

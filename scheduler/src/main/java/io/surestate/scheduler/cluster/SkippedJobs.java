@@ -1,5 +1,9 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.scheduler.cluster.pending.LimitedRequest;
+import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.JobRange;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.function.Predicate;

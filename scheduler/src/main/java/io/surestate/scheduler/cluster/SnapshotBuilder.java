@@ -2,6 +2,9 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.FairShare;

@@ -8,9 +8,13 @@ import io.surestate.api.v1.Service;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 import java.util.Optional;
 

@@ -20,7 +20,7 @@ import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.capacity.TaskFilter;
-import io.surestate.scheduler.cluster.QuarantineReason;
+import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.TaskCapacity;
 import io.surestate.scheduler.view.NodeSignals;

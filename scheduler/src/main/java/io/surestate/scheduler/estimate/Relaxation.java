@@ -11,7 +11,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.TaskFilter;
-import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.statemachine.state.ClusterState;

@@ -17,7 +17,7 @@ import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;

@@ -9,7 +9,7 @@ import io.surestate.api.v1.ServiceVersion;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.ReconcileService;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.surestate.api.v1.PoolPhase;
 import io.surestate.statemachine.ledger.Drains;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

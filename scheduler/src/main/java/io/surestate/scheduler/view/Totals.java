@@ -6,7 +6,7 @@ import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.value.Amounts;
 
 /**
  * Cores, memory and devices, each summed over nodes. A gang fits only where the totals cover it. Bytes are a double,

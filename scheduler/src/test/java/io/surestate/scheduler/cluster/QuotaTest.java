@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.cluster.job.PastJobs;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

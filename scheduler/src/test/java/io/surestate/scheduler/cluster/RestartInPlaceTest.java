@@ -20,6 +20,7 @@ import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.StallJob;
+import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.cluster.Restore;

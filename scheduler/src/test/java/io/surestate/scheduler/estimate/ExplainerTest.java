@@ -19,7 +19,7 @@ import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.PendingJob;
+import io.surestate.statemachine.state.value.PendingJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.row.IndexRows;
-import io.surestate.statemachine.state.JobTerm;
+import io.surestate.statemachine.state.value.JobTerm;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;

@@ -21,7 +21,7 @@ import io.surestate.api.v1.Region;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.peer.FutureReply;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import io.surestate.tls.Pem;
 import io.surestate.tls.TlsContexts;
 import io.surestate.tls.TlsStore;

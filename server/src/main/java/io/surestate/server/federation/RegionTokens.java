@@ -8,7 +8,7 @@ import io.surestate.api.v1.Region;
 import io.surestate.api.v1.Role;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import io.surestate.tls.CertifiedKey;
 import io.surestate.tls.Pem;
 import io.surestate.tls.ServerSignatures;

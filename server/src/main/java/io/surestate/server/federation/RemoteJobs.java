@@ -16,7 +16,7 @@ import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SchedulingGrpc;
-import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.server.api.ForwardedResponses;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.state.ClusterState;

@@ -14,7 +14,7 @@ import io.surestate.sim.batch.Dispatcher;
 import io.surestate.sim.external.ExternalScheduler;
 import io.surestate.sim.external.PlainNodes;
 import io.surestate.sim.external.SchedulerFailure;
-import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

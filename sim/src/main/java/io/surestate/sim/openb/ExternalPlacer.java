@@ -8,7 +8,7 @@ import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.external.ExternalScheduler;
 import io.surestate.sim.external.PlainNodes;
 import io.surestate.sim.external.SchedulerFailure;
-import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.value.Amounts;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

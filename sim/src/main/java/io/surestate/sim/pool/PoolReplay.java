@@ -26,7 +26,7 @@ import io.surestate.sim.batch.JobLog;
 import io.surestate.sim.batch.Workload;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

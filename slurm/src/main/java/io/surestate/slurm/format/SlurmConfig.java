@@ -3,7 +3,7 @@ package io.surestate.slurm.format;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
-import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

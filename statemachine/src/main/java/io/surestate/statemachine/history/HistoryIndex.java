@@ -9,7 +9,7 @@ import io.surestate.statemachine.row.HistoryRows;
 import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.row.IndexRows.Period;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.JobTerm;
+import io.surestate.statemachine.state.value.JobTerm;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;

@@ -7,7 +7,7 @@ import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.row.IndexRows.Period;
-import io.surestate.statemachine.state.JobTerm;
+import io.surestate.statemachine.state.value.JobTerm;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

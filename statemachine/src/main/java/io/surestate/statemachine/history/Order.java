@@ -1,6 +1,6 @@
 package io.surestate.statemachine.history;
 
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Comparator;
 
 /** Lists the directions in which ids are read. */

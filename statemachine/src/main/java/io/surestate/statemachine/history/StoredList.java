@@ -3,7 +3,7 @@ package io.surestate.statemachine.history;
 import com.google.protobuf.ByteString;
 import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.row.IndexRows.Period;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayDeque;

@@ -41,7 +41,7 @@ public final class ArrayThrottle {
     }
 
     /** Gives places to those of these elements that want one, while there are any. */
-    static void admit(StateTransaction txn, Job array, List<Integer> indices) {
+    public static void admit(StateTransaction txn, Job array, List<Integer> indices) {
         for (int index : indices) {
             txn.state()
                     .liveJob(array.getTenant(), new ElementName(array.getName(), index).toString())
@@ -52,14 +52,14 @@ public final class ArrayThrottle {
     }
 
     /** Takes the place of a pending element that will not start soon. Any other job stays as it is. */
-    static void takePlace(StateTransaction txn, Job job) {
+    public static void takePlace(StateTransaction txn, Job job) {
         if (canLosePlace(job)) {
             setThrottled(txn, job, true);
         }
     }
 
     /** After the limit was lowered: the youngest pending elements lose their places. */
-    static void enforce(StateTransaction txn, Job array) {
+    public static void enforce(StateTransaction txn, Job array) {
         txn.state().elements(array).stream()
                 .map(JobEntry::job)
                 .filter(ArrayThrottle::canLosePlace)

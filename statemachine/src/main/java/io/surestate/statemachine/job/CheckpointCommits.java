@@ -9,7 +9,7 @@ import io.surestate.api.v1.JobStatus;
 import java.util.List;
 
 /** Remembers when a job committed its last checkpoints, so that a rollback knows how much work it gives up. Pure. */
-final class CheckpointCommits {
+public final class CheckpointCommits {
     private CheckpointCommits() {}
 
     /** Records a checkpoint that is about to replace the committed one. */
@@ -30,7 +30,7 @@ final class CheckpointCommits {
     }
 
     /** Prepares for a productive time that begins anew at zero. */
-    static void rebase(JobStatus.Builder status) {
+    public static void rebase(JobStatus.Builder status) {
         if (status.hasCheckpointHistory()) {
             for (CheckpointCommit.Builder commit :
                     status.getCheckpointHistoryBuilder().clearGivenUpMillis().getCommitsBuilderList()) {

@@ -11,7 +11,7 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 
 /** Removes tasks from an elastic gang that keeps running. */
-final class ElasticMembership {
+public final class ElasticMembership {
     private ElasticMembership() {}
 
     /**
@@ -54,7 +54,7 @@ final class ElasticMembership {
     }
 
     /** Stops the highest tasks beyond the desired count; whole slices in a sliced group. */
-    static void shrink(StateTransaction txn, JobEntry entry, TaskGroup group, String reason) {
+    public static void shrink(StateTransaction txn, JobEntry entry, TaskGroup group, String reason) {
         int size = Math.max(1, group.getTopology().getSliceTasks());
         List<Task> staying = staying(entry, group);
         List<Integer> slices =

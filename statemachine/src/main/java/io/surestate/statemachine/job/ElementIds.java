@@ -3,8 +3,8 @@ package io.surestate.statemachine.job;
 import io.surestate.api.v1.Job;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.BitSet;
 
 /**

@@ -9,12 +9,15 @@ import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.failure.Backoff;
+import io.surestate.statemachine.job.failure.FailedNodes;
+import io.surestate.statemachine.job.failure.FailureClass;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
 /** Counts the failure of a running attempt, takes the {@link RetryDecision} and stops the gang. */
-final class FailedAttempts {
+public final class FailedAttempts {
     private FailedAttempts() {}
 
     /** @param denied whether the node's configuration does not permit the task */
@@ -47,7 +50,7 @@ final class FailedAttempts {
      *
      * @param suspects the nodes that a restart in place replaces
      */
-    static void retryOrFail(
+    public static void retryOrFail(
             StateTransaction txn,
             Job job,
             JobEdit edit,
@@ -75,7 +78,7 @@ final class FailedAttempts {
     }
 
     /** Ends an attempt whose job the edit has given a larger size, because a learned size may be to blame. */
-    static void retryLarger(StateTransaction txn, JobEdit edit, String reason) {
+    public static void retryLarger(StateTransaction txn, JobEdit edit, String reason) {
         edit.transition(JobTransition.RETRY).setNotBeforeMillis(0).setReason(Tasks.cut(reason));
         Gang.stop(txn, edit.commit().getUid(), Tasks.cut(reason));
     }

@@ -12,8 +12,9 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.failure.Backoff;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.JobState;
+import io.surestate.statemachine.state.value.JobState;
 
 /**
  * Takes the {@link JobTransition}s that follow from what happens to a gang's tasks. The first task failure ends the attempt
@@ -121,7 +122,7 @@ public final class Gang {
     }
 
     /** Stops running tasks, ends pending ones and withdraws nominations. */
-    void terminate(StateTransaction txn, String uid, String reason) {
+    public void terminate(StateTransaction txn, String uid, String reason) {
         JobAllocations.release(txn, uid, reason);
         for (Task task : entry(txn, uid).tasks()) {
             if (task.getState() == TaskState.TASK_STATE_PENDING) {
@@ -133,7 +134,7 @@ public final class Gang {
     }
 
     /** Finishes the job at once. Its allocations count until their agents confirm the release. */
-    void remove(StateTransaction txn, String uid) {
+    public void remove(StateTransaction txn, String uid) {
         JobAllocations.release(txn, uid, "job removed by force");
         for (Task task : entry(txn, uid).tasks()) {
             if (!TaskTransitions.isFinal(task.getState())) {
@@ -188,7 +189,7 @@ public final class Gang {
                 .setReason(Tasks.cut(decision.reason(cause)));
     }
 
-    static void stop(StateTransaction txn, String uid, String reason) {
+    public static void stop(StateTransaction txn, String uid, String reason) {
         for (Task task : entry(txn, uid).tasks()) {
             Tasks.stop(txn, task, reason);
         }

@@ -16,7 +16,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.JobState;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -258,7 +258,7 @@ public final class InPlaceRestart {
     }
 
     /** Ends the backoff, or else the wait: the gang then uses its suspect nodes, or is requeued if they do not complete it. */
-    static void timeIsUp(StateTransaction txn, Job job) {
+    public static void timeIsUp(StateTransaction txn, Job job) {
         JobEdit edit = new JobEdit(txn, job);
         if (job.getStatus().getNotBeforeMillis() != 0) {
             edit.status().clearNotBeforeMillis();

@@ -17,9 +17,9 @@ import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
-import io.surestate.statemachine.state.JobClassLookup;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -209,7 +209,7 @@ public final class JobAllocations {
     }
 
     /** Releases the allocations without changing the job. */
-    static void release(StateTransaction txn, String uid, String reason) {
+    public static void release(StateTransaction txn, String uid, String reason) {
         for (Allocation nominated : txn.state().nominatedFor(uid)) {
             txn.release(nominated, reason);
         }

@@ -52,7 +52,7 @@ public final class JobArrays {
         return JobGates.isGated(array) ? 0 : Math.min(ArrayThrottle.free(array), room);
     }
 
-    static void createElements(StateTransaction txn, Job array, List<Integer> indices) {
+    public static void createElements(StateTransaction txn, Job array, List<Integer> indices) {
         IndexSet all = IndexSet.parse(array.getSpec().getArray().getIndices());
         IndexSet queued = queued(array);
         List<Integer> created = new ArrayList<>();
@@ -124,18 +124,18 @@ public final class JobArrays {
     }
 
     /** Cancels one queued element and returns its placeholder. */
-    static Job cancelQueued(StateTransaction txn, Job array, int index) {
+    public static Job cancelQueued(StateTransaction txn, Job array, int index) {
         cancel(txn, array, IndexSet.of(IntStream.of(index)));
         return cancelledPlaceholder(txn.state().meta(), array, index, "cancelled");
     }
 
     /** Cancels all queued elements. */
-    static void cancelQueued(StateTransaction txn, Job array) {
+    public static void cancelQueued(StateTransaction txn, Job array) {
         cancel(txn, array, queued(array));
     }
 
     /** Cancels some queued elements. */
-    static void cancel(StateTransaction txn, Job array, IndexSet indices) {
+    public static void cancel(StateTransaction txn, Job array, IndexSet indices) {
         JobEdit edit = new JobEdit(txn, array);
         ArrayStatus.Builder counts = edit.status().getArrayBuilder();
         counts.setQueued(queued(array).minus(indices).toString()).setCancelled(counts.getCancelled() + indices.size());
@@ -185,7 +185,7 @@ public final class JobArrays {
                 element.getElement().getArrayUid(), uid -> new JobEdit(txn, arrayOf(txn, element)));
     }
 
-    static Job arrayOf(StateTransaction txn, Job element) {
+    public static Job arrayOf(StateTransaction txn, Job element) {
         return txn.state().job(element.getElement().getArrayUid()).orElseThrow().job();
     }
 
@@ -204,7 +204,7 @@ public final class JobArrays {
     }
 
     /** Takes back what was counted for a finished element, which is queued again: as a throttled job if it had one. */
-    static void uncount(StateTransaction txn, Job element, boolean hadJob) {
+    public static void uncount(StateTransaction txn, Job element, boolean hadJob) {
         Job array = arrayOf(txn, element);
         int index = element.getElement().getIndex();
         JobEdit edit = new JobEdit(txn, array);

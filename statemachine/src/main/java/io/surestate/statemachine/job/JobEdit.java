@@ -45,7 +45,7 @@ public final class JobEdit {
     }
 
     /** Sets the dependencies that are not yet satisfied. */
-    void waitFor(List<Dependency> open) {
+    public void waitFor(List<Dependency> open) {
         if (open.isEmpty()) {
             status().clearWaitingFor();
         } else {
@@ -60,7 +60,7 @@ public final class JobEdit {
         }
     }
 
-    void terminate(EndCode code) {
+    public void terminate(EndCode code) {
         terminate(Terminations.of(code));
     }
 
@@ -75,7 +75,7 @@ public final class JobEdit {
     }
 
     /** Adds the event of a stall. */
-    void stalled(Task suspect, String diagnosis, long stalledMillis) {
+    public void stalled(Task suspect, String diagnosis, long stalledMillis) {
         event(
                 JobEventKind.JOB_EVENT_KIND_STALLED,
                 suspect,

@@ -11,7 +11,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.util.Optional;
 
 /** Writes and reads the records of jobs that other regions have sent. */

@@ -40,7 +40,7 @@ public record JobTimers(long notBefore, long deadline, long timeLimit, long rest
         return job.getSpec().getDeadlineMillis() - meta.getWallOffsetMillis() - (hasYetToStart(job) ? needed : 0);
     }
 
-    static boolean hasYetToStart(Job job) {
+    public static boolean hasYetToStart(Job job) {
         return job.getStatus().hasArray() || job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
     }
 

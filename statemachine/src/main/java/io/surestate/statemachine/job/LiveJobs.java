@@ -11,18 +11,18 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Looks up the live job that a command names, and builds the errors for a failed lookup. */
-final class LiveJobs {
+public final class LiveJobs {
     private LiveJobs() {}
 
     /** @param job name or uid */
-    static Optional<JobEntry> find(ClusterState state, String tenant, String job) {
+    public static Optional<JobEntry> find(ClusterState state, String tenant, String job) {
         return state.job(job)
                 .filter(entry -> entry.job().getTenant().equals(tenant))
                 .or(() -> state.liveJob(tenant, job))
@@ -33,7 +33,7 @@ final class LiveJobs {
     }
 
     /** Decides on the live job or the queued element, and refuses any other. The decision must use the transaction that it is given. */
-    static Outcome change(
+    public static Outcome change(
             StateTransaction txn, String tenant, String job, BiFunction<StateTransaction, Job, Outcome> decision) {
         return find(txn.state(), tenant, job)
                 .map(entry -> isOutOfReach(txn, entry.job())
@@ -56,12 +56,12 @@ final class LiveJobs {
     }
 
     /** Whether the job is in another region, and this feature level leaves such jobs unchanged. */
-    static boolean isOutOfReach(StateTransaction txn, Job job) {
+    public static boolean isOutOfReach(StateTransaction txn, Job job) {
         return JobGates.isRemote(job) && !txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS);
     }
 
     /** The jobs that have tasks: the job itself, or the elements of an array. The leader changes the copies of those in other regions. */
-    static List<Job> members(StateTransaction txn, Job job) {
+    public static List<Job> members(StateTransaction txn, Job job) {
         return job.getStatus().hasArray()
                 ? txn.state().elements(job).stream()
                         .map(JobEntry::job)
@@ -70,23 +70,23 @@ final class LiveJobs {
                 : List.of(job);
     }
 
-    static JobEntry entry(StateTransaction txn, Job job) {
+    public static JobEntry entry(StateTransaction txn, Job job) {
         return txn.state().job(job.getUid()).orElseThrow();
     }
 
-    static Outcome illegal(Job job, String expected) {
+    public static Outcome illegal(Job job, String expected) {
         return Outcomes.rejected(ErrorCode.ERROR_CODE_ILLEGAL_STATE, "job", job.getName(), expected);
     }
 
     /** The live array in which this element is still queued. */
-    static Optional<Job> arrayQueueing(ClusterState state, String tenant, ElementName element) {
+    public static Optional<Job> arrayQueueing(ClusterState state, String tenant, ElementName element) {
         return find(state, tenant, element.array())
                 .map(JobEntry::job)
                 .filter(array -> JobArrays.queued(array).contains(element.index()));
     }
 
     /** The entries that a job with these dependencies waits for. */
-    static List<Dependency> pin(ClusterState state, String tenant, Dependencies given) {
+    public static List<Dependency> pin(ClusterState state, String tenant, Dependencies given) {
         return Dependency.listOf(given).stream()
                 .map(one -> one.on(pin(state, tenant, one.job())))
                 .distinct()
@@ -94,7 +94,7 @@ final class LiveJobs {
     }
 
     /** Replaces the name of a live job or array by its uid, since names are reused. Other names mean finished jobs. */
-    static String pin(ClusterState state, String tenant, String job) {
+    public static String pin(ClusterState state, String tenant, String job) {
         return ElementName.parse(job)
                 .map(element -> new ElementName(pin(state, tenant, element.array()), element.index()).toString())
                 .orElseGet(() -> find(state, tenant, job)
@@ -102,7 +102,7 @@ final class LiveJobs {
                         .orElse(job));
     }
 
-    static Outcome notFound(StateTransaction txn, String tenant, String job) {
+    public static Outcome notFound(StateTransaction txn, String tenant, String job) {
         boolean over = Ids.madeUpTo(job, txn.index()) && txn.state().job(job).isEmpty();
         return over
                 ? Outcomes.rejected(ErrorCode.ERROR_CODE_ILLEGAL_STATE, "job", job, "a live job; this one is over")
@@ -111,7 +111,7 @@ final class LiveJobs {
     }
 
     /** @param expected 0 = any */
-    static Optional<Outcome> generationProblem(Job job, long expected) {
+    public static Optional<Outcome> generationProblem(Job job, long expected) {
         return expected == 0 || expected == job.getGeneration()
                 ? Optional.empty()
                 : Optional.of(Outcomes.rejected(

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /** Changes an element that is still queued in its array. For that it becomes a job, which waits for all that its array waits for. */
-final class QueuedElements {
+public final class QueuedElements {
     private QueuedElements() {}
 
     /** The element stays queued if the decision refuses or changes nothing. */
@@ -72,7 +72,7 @@ final class QueuedElements {
     }
 
     /** What the dependencies of an array mean for one of its elements. */
-    static Dependencies forElement(Dependencies ofArray, int index) {
+    public static Dependencies forElement(Dependencies ofArray, int index) {
         Dependencies.Builder own = ofArray.toBuilder().clearAfterCorresponding();
         ofArray.getAfterCorrespondingList().forEach(other -> own.addAfterOk(new ElementName(other, index).toString()));
         return own.build();

@@ -4,6 +4,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatusOrBuilder;
 import io.surestate.api.v1.RetryPolicy;
+import io.surestate.statemachine.job.failure.FailureClass;
 
 /** Whether a job gets another attempt after a failed one, or why it does not. The texts are stored, so they must not change. */
 enum RetryDecision {

@@ -17,6 +17,8 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.change.UpdateJobHandler;
+import io.surestate.statemachine.job.failure.FailureClass;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +27,13 @@ import java.util.Optional;
  * Takes a job back to an earlier checkpoint step, on request or by its policy. The step changes only while no task runs, so no report
  * of the old attempt can commit the bad step again.
  */
-final class Rollbacks {
+public final class Rollbacks {
     private static final String REQUESTED = "on request";
 
     private Rollbacks() {}
 
     /** Returns why the job cannot resume from the step. */
-    static Optional<Outcome> refusal(JobEntry entry, long step) {
+    public static Optional<Outcome> refusal(JobEntry entry, long step) {
         Job job = entry.job();
         if (!job.getSpec().hasCheckpoint()) {
             return Optional.of(LiveJobs.illegal(job, "a job with checkpoints"));
@@ -56,7 +58,7 @@ final class Rollbacks {
     }
 
     /** Rolls a waiting job back at once, and one that is being stopped at the end of its attempt. */
-    static void request(StateTransaction txn, Job job, long step) {
+    public static void request(StateTransaction txn, Job job, long step) {
         JobEdit edit = new JobEdit(txn, job);
         if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING) {
             // A last checkpoint would be useless, and the program might delete the wanted step for it.

@@ -7,11 +7,12 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskSize;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.failure.FailureClass;
 import java.util.List;
 import java.util.Optional;
 
 /** Gives a job that failed with a learned size a larger one, so that a wrong prediction uses up none of its attempts. */
-final class SizingRetries {
+public final class SizingRetries {
     private static final int SIGKILL = 9;
 
     private SizingRetries() {}
@@ -55,7 +56,7 @@ final class SizingRetries {
     }
 
     /** Gives every group what it requested and says so; empty if each has that already. */
-    static Optional<String> restore(StateTransaction txn, JobEdit edit) {
+    public static Optional<String> restore(StateTransaction txn, JobEdit edit) {
         if (!txn.hasLevel(FeatureLevels.AUTO_SIZE)) {
             return Optional.empty();
         }

@@ -14,7 +14,8 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.state.Counts;
+import io.surestate.statemachine.job.limits.SubmissionLimits;
+import io.surestate.statemachine.state.value.Counts;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -27,7 +28,7 @@ public final class SubmitJobHandler {
                 .orElseGet(() -> Outcomes.job(create(txn, request)));
     }
 
-    static Optional<Outcome> refusal(StateTransaction txn, Job job) {
+    public static Optional<Outcome> refusal(StateTransaction txn, Job job) {
         Optional<Outcome> shape = shapeProblem(job);
         if (shape.isPresent()) {
             return shape;
@@ -110,7 +111,7 @@ public final class SubmitJobHandler {
     }
 
     /** Adds the pending tasks of a job that has just become live. */
-    static void addTasks(StateTransaction txn, Job job) {
+    public static void addTasks(StateTransaction txn, Job job) {
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             for (int i = 0; i < group.getCount(); i++) {
                 txn.put(Tasks.pending(

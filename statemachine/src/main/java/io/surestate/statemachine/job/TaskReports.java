@@ -9,6 +9,7 @@ import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.failure.NodeStarts;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.List;

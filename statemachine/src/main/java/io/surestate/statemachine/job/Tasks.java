@@ -8,7 +8,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.state.Invariants;
+import io.surestate.statemachine.state.value.Invariants;
 
 /** State transitions of single tasks. */
 public final class Tasks {

@@ -18,7 +18,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.DomainAmount;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 import java.util.Optional;
 

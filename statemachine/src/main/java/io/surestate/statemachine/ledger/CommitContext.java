@@ -3,7 +3,7 @@ package io.surestate.statemachine.ledger;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Optional;
 
 /**

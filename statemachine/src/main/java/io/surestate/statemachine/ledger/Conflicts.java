@@ -8,7 +8,7 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -9,11 +9,11 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.node.NodeConditions;
 import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.state.AllocationStates;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.Set;
 import java.util.TreeSet;
 

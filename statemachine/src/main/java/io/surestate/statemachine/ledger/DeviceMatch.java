@@ -4,7 +4,7 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

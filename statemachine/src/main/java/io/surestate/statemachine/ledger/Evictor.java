@@ -9,7 +9,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.job.Gang;
-import io.surestate.statemachine.state.AllocationStates;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.Optional;
 
 /** Evicts allocations for a gang. They count until their agent or owner releases them. Single use. */

@@ -16,7 +16,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.HoldOwner;
+import io.surestate.statemachine.state.value.HoldOwner;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

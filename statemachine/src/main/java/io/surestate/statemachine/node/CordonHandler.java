@@ -14,7 +14,7 @@ import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
-import io.surestate.statemachine.job.NodeStarts;
+import io.surestate.statemachine.job.failure.NodeStarts;
 import io.surestate.statemachine.pool.BootFaults;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.surestate.api.v1.Nic;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.Storage;
-import io.surestate.statemachine.state.ConsumableAmounts;
+import io.surestate.statemachine.state.value.ConsumableAmounts;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;

@@ -20,7 +20,7 @@ import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.pool.BootFaults;
 import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.Verdicts;
+import io.surestate.statemachine.state.query.Verdicts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -4,7 +4,7 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeStatus;
-import io.surestate.statemachine.job.NodeStarts;
+import io.surestate.statemachine.job.failure.NodeStarts;
 import java.util.TreeMap;
 
 /** Applies the node conditions reported by an agent. Stateless. */

@@ -10,7 +10,7 @@ import io.surestate.log.v1.PoolChange;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.Optional;
 
 /** Records in a pool's member what was wrong with it. Does nothing below its feature level. */

@@ -10,7 +10,7 @@ import io.surestate.api.v1.NodeTemplate;
 import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.Topology;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import java.util.Optional;
 

@@ -10,7 +10,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

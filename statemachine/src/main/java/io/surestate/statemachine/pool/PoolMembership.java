@@ -13,7 +13,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;

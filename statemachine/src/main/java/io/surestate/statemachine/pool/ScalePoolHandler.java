@@ -22,7 +22,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobEdit;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.util.Optional;
 
 /** Commits the region of a job. One that was sent to a peer gets another only after {@link ReportDispatchesHandler} took it back. */

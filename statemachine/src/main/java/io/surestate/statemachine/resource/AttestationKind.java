@@ -15,7 +15,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.Verdicts;
+import io.surestate.statemachine.state.query.Verdicts;
 import java.util.List;
 import java.util.Locale;
 

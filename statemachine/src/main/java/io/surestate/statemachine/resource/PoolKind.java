@@ -16,7 +16,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

@@ -14,7 +14,7 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.util.List;
 import java.util.Optional;
 

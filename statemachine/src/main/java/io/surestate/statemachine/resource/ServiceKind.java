@@ -17,7 +17,7 @@ import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.job.CancelJobHandler;
+import io.surestate.statemachine.job.change.CancelJobHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;

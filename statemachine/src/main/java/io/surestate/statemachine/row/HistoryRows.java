@@ -7,7 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.log.v1.LossDay;
 import io.surestate.log.v1.UsageDay;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
-import io.surestate.statemachine.state.JobTerm;
+import io.surestate.statemachine.state.value.JobTerm;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

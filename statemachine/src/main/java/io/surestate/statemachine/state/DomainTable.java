@@ -9,6 +9,7 @@ import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Resources;
+import io.surestate.statemachine.state.value.Invariants;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.statemachine.state.value.HeapSize;
 
 /**
  * Measures what some jobs take of the limits on the live state.

@@ -3,6 +3,8 @@ package io.surestate.statemachine.state;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
+import io.surestate.statemachine.state.value.HeapSize;
+import io.surestate.statemachine.state.value.HoldOwner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.Job;
+import io.surestate.statemachine.state.value.JobTerm;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;

@@ -4,6 +4,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.statemachine.state.value.Shares;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,6 +3,8 @@ package io.surestate.statemachine.state;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Node;
+import io.surestate.statemachine.state.value.HeapSize;
+import io.surestate.statemachine.state.value.Invariants;
 import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;

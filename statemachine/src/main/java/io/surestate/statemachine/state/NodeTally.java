@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
+import io.surestate.statemachine.state.value.Amounts;
 
 /**
  * Resource sums by allocation state, for one node or for the cluster-wide resources. Immutable.

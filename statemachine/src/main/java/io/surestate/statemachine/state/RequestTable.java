@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

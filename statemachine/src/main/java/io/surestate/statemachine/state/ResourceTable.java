@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import com.google.protobuf.Message;
 import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
 

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.RequestOutcome;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
-import io.surestate.statemachine.state.Invariants;
+import io.surestate.statemachine.state.value.Invariants;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -2,7 +2,7 @@ package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.surestate.statemachine.state.Invariants;
+import io.surestate.statemachine.state.value.Invariants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

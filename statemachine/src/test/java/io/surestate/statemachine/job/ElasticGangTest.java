@@ -19,7 +19,7 @@ import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Placer;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
-import io.surestate.statemachine.state.PendingJob;
+import io.surestate.statemachine.state.value.PendingJob;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

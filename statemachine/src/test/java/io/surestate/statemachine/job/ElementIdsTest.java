@@ -11,7 +11,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.TestCluster;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.RestartStatus;
-import io.surestate.statemachine.state.JobState;
+import io.surestate.statemachine.state.value.JobState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

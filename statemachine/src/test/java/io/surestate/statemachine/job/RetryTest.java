@@ -13,6 +13,7 @@ import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.TestCluster;
+import io.surestate.statemachine.job.failure.Backoff;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

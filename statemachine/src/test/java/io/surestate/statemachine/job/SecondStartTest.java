@@ -22,7 +22,7 @@ import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
 import io.surestate.statemachine.region.RestoredJobs;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.JobState;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

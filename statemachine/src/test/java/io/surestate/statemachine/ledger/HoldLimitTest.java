@@ -21,7 +21,7 @@ import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.HoldOwner;
+import io.surestate.statemachine.state.value.HoldOwner;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.TestCluster;
-import io.surestate.statemachine.job.LeaseExpiryPolicy;
+import io.surestate.statemachine.job.failure.LeaseExpiryPolicy;
 import org.junit.jupiter.api.Test;
 
 class NodeLossTest {

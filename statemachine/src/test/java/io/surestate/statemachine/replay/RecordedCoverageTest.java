@@ -7,7 +7,7 @@ import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Job;
 import io.surestate.statemachine.job.JobTransition;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.JobState;
+import io.surestate.statemachine.state.value.JobState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -18,7 +18,7 @@ import io.surestate.log.v1.LogEntry;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

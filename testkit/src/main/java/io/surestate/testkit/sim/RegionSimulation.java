@@ -9,7 +9,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SubmitJob;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.jobclass.ClassRefusal;
 import io.surestate.server.subsystem.scheduling.Feasibility;

@@ -12,7 +12,7 @@ import io.surestate.server.subsystem.pool.PoolController;
 import io.surestate.server.subsystem.pool.ProviderRunner;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

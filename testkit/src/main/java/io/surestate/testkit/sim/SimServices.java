@@ -22,7 +22,7 @@ import io.surestate.server.subsystem.power.PowerController;
 import io.surestate.server.subsystem.service.ServiceController;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;

@@ -18,7 +18,7 @@ import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Footprint;
-import io.surestate.statemachine.state.HeapSize;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

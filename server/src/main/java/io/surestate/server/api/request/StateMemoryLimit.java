@@ -12,7 +12,7 @@ import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Footprint;
-import io.surestate.statemachine.state.HeapSize;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

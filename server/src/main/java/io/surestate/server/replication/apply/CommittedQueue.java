@@ -4,7 +4,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
-import io.surestate.statemachine.state.HeapSize;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;

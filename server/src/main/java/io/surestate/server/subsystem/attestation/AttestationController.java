@@ -20,7 +20,7 @@ import io.surestate.server.subsystem.node.session.AttestingAgent;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.Verdicts;
+import io.surestate.statemachine.state.query.Verdicts;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;

@@ -16,7 +16,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 
 /** The Endpoints gRPC service. Any server answers. */

@@ -13,7 +13,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.job.SubmissionLimits;
+import io.surestate.statemachine.job.limits.SubmissionLimits;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -9,7 +9,7 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
-import io.surestate.scheduler.cluster.RestartReason;
+import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.state.ClusterState;

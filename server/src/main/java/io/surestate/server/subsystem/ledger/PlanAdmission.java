@@ -20,7 +20,7 @@ import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.StorageShare;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
-import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.value.Amounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;

@@ -10,7 +10,7 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanResult;
 import io.surestate.server.replication.commit.CommandOutcome;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
 
 /**

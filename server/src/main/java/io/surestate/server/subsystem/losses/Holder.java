@@ -6,7 +6,7 @@ import io.surestate.api.v1.LossCause;
 import io.surestate.scheduler.losses.NodeTimeline;
 import io.surestate.scheduler.losses.Owner;
 import io.surestate.server.subsystem.sums.AllocationUsages;
-import io.surestate.statemachine.state.AllocationStates;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -8,7 +8,7 @@ import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.state.Counts;
+import io.surestate.statemachine.state.value.Counts;
 import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.File;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.surestate.server.metrics.Metric;
 import io.surestate.server.metrics.Samples;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PendingJob;
+import io.surestate.statemachine.state.value.PendingJob;
 
 /** Sums up capacity, allocations and the queue of a state, by resource and tenant. Pure. */
 final class TenantMetrics {

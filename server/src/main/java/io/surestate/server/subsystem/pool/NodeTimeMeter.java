@@ -4,7 +4,7 @@ import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodePoolStatus;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

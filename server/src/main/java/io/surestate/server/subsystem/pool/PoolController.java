@@ -14,7 +14,7 @@ import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.provider.PoolProvider;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;

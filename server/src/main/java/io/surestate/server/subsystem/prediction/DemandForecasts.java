@@ -5,7 +5,7 @@ import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.GetForecastResponse;
-import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.demand.DemandModel;
 import io.surestate.scheduler.demand.DemandReport;
 import io.surestate.scheduler.demand.Holding;

@@ -2,7 +2,7 @@ package io.surestate.server.subsystem.prediction;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
-import io.surestate.scheduler.cluster.JobArrivals;
+import io.surestate.scheduler.cluster.job.JobArrivals;
 import io.surestate.scheduler.learning.JobModel;
 import io.surestate.scheduler.recurring.Arrival;
 import io.surestate.scheduler.recurring.RecurringJobs;

@@ -4,7 +4,7 @@ import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.scheduler.autoscale.ExpectedDemand;
 import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
-import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;

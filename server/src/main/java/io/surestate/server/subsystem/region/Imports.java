@@ -15,10 +15,10 @@ import io.surestate.statemachine.Core;
 import io.surestate.statemachine.decision.ApplyContext;
 import io.surestate.statemachine.job.JobImports;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Counts;
-import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
+import io.surestate.statemachine.state.value.Counts;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

@@ -15,7 +15,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Envelope;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;

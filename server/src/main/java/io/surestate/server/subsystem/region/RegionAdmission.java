@@ -10,7 +10,7 @@ import io.surestate.api.v1.Role;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import io.surestate.tls.Pem;
 import io.surestate.tls.TlsException;
 import java.util.Optional;

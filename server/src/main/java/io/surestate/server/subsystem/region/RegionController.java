@@ -17,7 +17,7 @@ import io.surestate.server.federation.RegionChannels;
 import io.surestate.server.replication.apply.ChangedJobs;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

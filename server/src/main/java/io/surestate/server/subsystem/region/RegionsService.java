@@ -31,7 +31,7 @@ import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.RegionTable;
+import io.surestate.statemachine.state.query.RegionTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;

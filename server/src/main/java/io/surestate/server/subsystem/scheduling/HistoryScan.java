@@ -2,7 +2,7 @@ package io.surestate.server.subsystem.scheduling;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.cluster.PastJobs;
+import io.surestate.scheduler.cluster.job.PastJobs;
 import io.surestate.statemachine.StateView;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -11,7 +11,7 @@ import io.surestate.manifest.Quantity;
 import io.surestate.server.subsystem.node.session.StartData;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Verdicts;
+import io.surestate.statemachine.state.query.Verdicts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.surestate.server.api.request.StateMemoryLimit;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.telemetry.ProbeResults;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

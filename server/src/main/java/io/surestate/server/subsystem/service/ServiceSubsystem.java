@@ -13,7 +13,7 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.telemetry.ProbeResults;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

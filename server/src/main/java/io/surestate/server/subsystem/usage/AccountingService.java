@@ -41,7 +41,7 @@ import io.surestate.statemachine.history.StoredSums;
 import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.JobTerm;
+import io.surestate.statemachine.state.value.JobTerm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

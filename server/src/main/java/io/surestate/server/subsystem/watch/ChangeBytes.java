@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.LossDay;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.HeapSize;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.List;
 
 /** Memory of a change: what it carries as encoded, and its objects. */

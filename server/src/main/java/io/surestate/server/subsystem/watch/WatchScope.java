@@ -16,7 +16,7 @@ import io.surestate.server.api.JobSummary;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -16,7 +16,7 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.HeapSize;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

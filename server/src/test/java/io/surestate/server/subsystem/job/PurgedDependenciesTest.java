@@ -14,7 +14,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetHistoryLimits;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.BatchCluster;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

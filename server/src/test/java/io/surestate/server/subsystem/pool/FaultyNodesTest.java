@@ -13,7 +13,7 @@ import io.surestate.api.v1.WaitCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.UncordonNode;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -20,7 +20,7 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.statemachine.state.query.PoolMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -22,7 +22,7 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.scheduling.Feasibility;
-import io.surestate.statemachine.job.LeaseExpiryPolicy;
+import io.surestate.statemachine.job.failure.LeaseExpiryPolicy;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;

@@ -10,7 +10,7 @@ import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PutResources;
-import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;

@@ -31,7 +31,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalDouble;

@@ -12,7 +12,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.replication.apply.Views;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,7 +27,7 @@ import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import io.surestate.statemachine.store.InMemoryStateStore;
 import java.util.ArrayList;
 import java.util.List;

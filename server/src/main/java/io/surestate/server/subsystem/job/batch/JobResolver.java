@@ -5,8 +5,8 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.v1.Job;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.JobArrays;
-import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -12,7 +12,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

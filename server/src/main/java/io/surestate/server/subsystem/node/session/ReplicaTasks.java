@@ -12,7 +12,7 @@ import io.surestate.api.v1.Service;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskProbe;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.ReadyReplicas;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 
 /** Gives the task of a replica its probe while it runs, and its stop delay when it is to stop. Pure. */
 final class ReplicaTasks {

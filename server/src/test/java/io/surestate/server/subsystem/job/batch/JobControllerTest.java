@@ -18,7 +18,7 @@ import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.UpdateJob;
-import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import java.util.ArrayList;

@@ -1,0 +1,344 @@
+package io.surestate.scheduler.cluster.backfill;
+
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Countable;
+import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.usage.Bisection;
+import io.surestate.scheduler.cluster.usage.EmptyCluster;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.DomainViews;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.query.PoolMembers;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the nodes that a blocked job will get, and when. Not thread-safe. */
+public final class BackfillPlanner {
+    /** One search looks past at most this many advance reservations. */
+    private static final int WINDOWS_MAX = 8;
+
+    private final UsageTracker tracker;
+    private final Future byLimits = new Future(false);
+    private final Future byPredictions = new Future(true);
+    private final DefaultScheduler openEnded = DefaultScheduler.probing();
+    private final EmptyCluster empty;
+    private final DefaultScheduler usable = DefaultScheduler.probing();
+    private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
+    private long usableShownAtInventory = -1;
+    private long stayingAtRelease = -1;
+    private TenantUsage ofServices = new TenantUsage(new TenantTree(List.of()));
+
+    /** Allocations that end by a timestamp. */
+    static final class End implements Supplier<List<Allocation>> {
+        private final long time;
+        private final Supplier<List<Allocation>> lookup;
+        private @Nullable List<Allocation> allocations;
+
+        End(long time, Supplier<List<Allocation>> lookup) {
+            this.time = time;
+            this.lookup = lookup;
+        }
+
+        long time() {
+            return time;
+        }
+
+        /** Returns the allocations, which it looks up once. */
+        @Override
+        public List<Allocation> get() {
+            if (allocations == null) {
+                allocations = lookup.get();
+            }
+            return allocations;
+        }
+    }
+
+    /** Keeps the views and rows of one kind of reservation. The two kinds rank nodes differently, and would evict each other's rows. */
+    private static final class Future {
+        final DefaultScheduler scheduler = DefaultScheduler.probing();
+        private final boolean tentative;
+        private Optional<FutureViews> last = Optional.empty();
+
+        Future(boolean tentative) {
+            this.tentative = tentative;
+        }
+
+        FutureViews views(ClusterState state, List<Allocation> planned) {
+            // Without the nodes that pools can start, small jobs would keep a large one from ever fitting.
+            last = Optional.of(new FutureViews(state, planned, tentative, PoolMembers.dormant(state), last));
+            return last.get();
+        }
+    }
+
+    public BackfillPlanner(UsageTracker tracker) {
+        this.tracker = tracker;
+        this.empty = new EmptyCluster(tracker);
+    }
+
+    /** Returns whether the job would fit if all registered nodes were empty and ready. */
+    public boolean probeEmptyCluster(PendingJobs.Entry job) {
+        return empty.probe(job.gang(tracker).smallest().ignoringHungPaths());
+    }
+
+    /** Returns whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
+    public boolean probeSchedulableNodes(PendingJobs.Entry job) {
+        ClusterState state = tracker.state();
+        return empty.probe(
+                job.gang(tracker).smallest(),
+                NodeScope.ALL.filter(
+                        name -> state.node(name).filter(NodeEntry::schedulable).isPresent()));
+    }
+
+    /** Returns whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
+    public boolean probeUsableHardware(PendingJobs.Entry job) {
+        RequestClass requests = job.requests();
+        if (usableShownAtInventory != tracker.inventoryChangeCount()) {
+            usableShownAtInventory = tracker.inventoryChangeCount();
+            usable.show(PlacementViews.usable(tracker.state()));
+        }
+        if (requests.usableCheckedAtInventory != tracker.inventoryChangeCount()) {
+            requests.usableCheckedAtInventory = tracker.inventoryChangeCount();
+            requests.fitsUsable =
+                    !usable.probe(job.gang(tracker).smallest(), NodeScope.ALL).isEmpty();
+        }
+        return requests.fitsUsable;
+    }
+
+    /**
+     * Excludes the job's suspect nodes, unless it would not fit on the other nodes even after their jobs have ended.
+     */
+    public void excludeSuspects(PendingJobs.Entry job, long now) {
+        RequestClass requests = job.requests();
+        Set<String> suspects = requests.key.suspects();
+        if (suspects.isEmpty() || requests.excludedAtInventory == tracker.inventoryChangeCount()) {
+            return;
+        }
+        ClusterState state = tracker.state();
+        Set<String> others = nodes(
+                openEnded,
+                PlacementViews.emptied(state, state.consumables().capacity()),
+                job.gang(tracker)
+                        .smallest()
+                        .avoiding(new AvoidedNodes(
+                                suspects,
+                                List.of(),
+                                requests.oversized(tracker),
+                                tracker.hungPaths().filterFor(job.job()))),
+                NodeScope.outside(closedTo(job, now)));
+        requests.excludedAtInventory = tracker.inventoryChangeCount();
+        requests.excluded = others.isEmpty() ? Set.of() : suspects;
+    }
+
+    /**
+     * Reserves nodes for the job's earliest start, given when running jobs and advance reservations end.
+     *
+     * @param ends the ends of running jobs, earliest first
+     */
+    Optional<BackfillReservation> timed(
+            PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
+        FutureViews views = future(tentative).views(tracker.state(), planned);
+        long from = now;
+        for (int round = 0; round < WINDOWS_MAX; round++) {
+            List<Window> closed = closedTo(job, from);
+            Optional<BackfillReservation> found =
+                    earliest(job, views, ends, NodeScope.outside(closed), from, tentative);
+            long start =
+                    found.map(reservation -> reservation.start().orElseThrow()).orElse(Long.MAX_VALUE);
+            long reopens = closed.stream().mapToLong(Window::end).min().orElse(Long.MAX_VALUE);
+            if (found.isPresent() && start <= reopens && isClear(found.get(), closedTo(job, start))) {
+                return found;
+            }
+            from = Math.min(start, reopens);
+            if (from == Long.MAX_VALUE) {
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Future future(boolean tentative) {
+        return tentative ? byPredictions : byLimits;
+    }
+
+    private List<Window> closedTo(PendingJobs.Entry job, long start) {
+        return tracker.calendar(start)
+                .closedTo(
+                        tracker.tree().path(job.job().getTenant()),
+                        JobFacts.limit(job.job()),
+                        job.requests().key.needs());
+    }
+
+    private static boolean isClear(BackfillReservation reservation, List<Window> closed) {
+        return reservation.reserved().nodes().stream()
+                .noneMatch(node -> closed.stream().anyMatch(window -> window.hasNode(node)));
+    }
+
+    private Optional<BackfillReservation> earliest(
+            PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
+        PendingGang gang = job.gang(tracker).smallest();
+        DefaultScheduler scheduler = future(tentative).scheduler;
+        IntFunction<PlacementView> viewAfter = count -> views.after(ends.subList(0, count).stream()
+                .flatMap(end -> end.get().stream())
+                .toList());
+        IntFunction<Set<String>> nodesAfter = count -> nodes(scheduler, viewAfter.apply(count), gang, scope);
+        int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
+        Map<Integer, Set<String>> probes = new LinkedHashMap<>();
+        IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
+        OptionalInt needed = Bisection.first(
+                Math.max(over, views.fewestEnds(gang.variants(), ends)),
+                ends.size() + 1,
+                count -> !cachedProbe.apply(count).isEmpty());
+        if (needed.isEmpty()) {
+            return Optional.empty();
+        }
+        int count = needed.getAsInt();
+        long start = count == over ? from : ends.get(count - 1).time();
+        Set<String> names = clusterWide(job);
+        names.addAll(scarce(scheduler, () -> viewAfter.apply(count), gang, scope));
+        Reserved reserved = new Reserved(probes.getOrDefault(count, Set.of()), names);
+        return Optional.of(new BackfillReservation(job.job(), reserved, OptionalLong.of(start), tentative));
+    }
+
+    /**
+     * Reserves the least loaded nodes on which the job fits once their jobs have ended. While the job lacks
+     * cluster-wide resources, which may take days to return, only those are reserved.
+     */
+    Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
+        ClusterState state = tracker.state();
+        PendingGang gang = job.gang(tracker).smallest();
+        NodeScope scope = NodeScope.outside(closedTo(job, now));
+        Set<String> names = clusterWide(job);
+        Set<String> nodes = nodes(
+                openEnded, PlacementViews.emptied(state, state.consumables().free()), gang, scope);
+        boolean possible = !nodes.isEmpty()
+                || (!names.isEmpty()
+                        && !nodes(
+                                        openEnded,
+                                        PlacementViews.emptied(
+                                                state, state.consumables().capacity()),
+                                        gang,
+                                        scope)
+                                .isEmpty());
+        names.addAll(scarce(
+                openEnded,
+                () -> PlacementViews.emptied(state, state.consumables().free()),
+                gang,
+                scope));
+        return possible
+                ? Optional.of(
+                        new BackfillReservation(job.job(), new Reserved(nodes, names), OptionalLong.empty(), false))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns whether the job can still start on the nodes of its open-ended reservation. While it can, it must keep
+     * them, or they would never drain.
+     */
+    boolean probeReservedNodes(BackfillReservation reservation, PendingJobs.Entry job, long now) {
+        Set<String> nodes = reservation.reserved().nodes();
+        return reservation.start().isEmpty()
+                && !nodes.isEmpty()
+                && isClear(reservation, closedTo(job, now))
+                && reservation
+                        .reserved()
+                        .consumables()
+                        .containsAll(scarce(
+                                reservedOnly,
+                                () -> PlacementViews.emptied(tracker.state(), nodes),
+                                job.gang(tracker).smallest(),
+                                NodeScope.ALL))
+                && !nodes(
+                                reservedOnly,
+                                PlacementViews.emptied(tracker.state(), nodes),
+                                job.gang(tracker).smallest(),
+                                NodeScope.ALL)
+                        .isEmpty();
+    }
+
+    /** Returns whether the tenant's quota suffices once all allocations that will ever end have ended. */
+    boolean quotaWillSuffice(String tenant, Quantities request) {
+        TenantUsage staying = new TenantUsage(tracker.tree());
+        tracker.allocations()
+                .filter(allocation -> !PlacementViews.ends(tracker.state(), allocation))
+                .forEach(allocation -> staying.add(allocation.getTenant(), tracker.measure(allocation)));
+        return staying.violation(tenant, request).isEmpty();
+    }
+
+    /** Returns whether the limits of the job's classes suffice once all allocations that will ever end have ended. */
+    boolean limitsWillSuffice(QuotaAccounts accounts, Quantities request) {
+        if (stayingAtRelease != tracker.releaseCount()) {
+            stayingAtRelease = tracker.releaseCount();
+            ofServices = new TenantUsage(tracker.tree());
+            ClusterState state = tracker.state();
+            tracker.allocations()
+                    .filter(allocation -> allocation.hasTask() && !PlacementViews.ends(state, allocation))
+                    .forEach(allocation -> state.job(allocation.getTask().getJobUid())
+                            .ifPresent(service -> ofServices.add(
+                                    tracker.rules().accounts(service.job()), tracker.held(List.of(allocation)), 1, 0)));
+        }
+        return ofServices.classViolation(accounts, request).isEmpty();
+    }
+
+    public static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
+        scheduler.show(view);
+        return scheduler.probe(gang, scope);
+    }
+
+    /**
+     * Places the gang in this view, and returns the budgets and fabric pools of which it needs more than is free now.
+     */
+    private List<String> scarce(
+            DefaultScheduler scheduler, Supplier<PlacementView> view, PendingGang gang, NodeScope scope) {
+        ClusterState state = tracker.state();
+        if (state.domains().isEmpty()) {
+            return List.of();
+        }
+        scheduler.show(view.get());
+        Map<String, Long> needs = state.domains()
+                .needs(
+                        state,
+                        scheduler
+                                .take(gang, scope)
+                                .map(placed -> DomainViews.allocations(state, placed))
+                                .orElse(List.of()));
+        return state.domains().all().stream()
+                .filter(amount -> needs.getOrDefault(amount.label(), 0L) > amount.free())
+                .map(DomainAmount::label)
+                .toList();
+    }
+
+    private Set<String> clusterWide(PendingJobs.Entry job) {
+        return job.job().getSpec().getGroupsList().stream()
+                .flatMap(group -> group.getResources().getCountablesList().stream())
+                .map(Countable::getName)
+                .filter(tracker.state().consumables()::counts)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

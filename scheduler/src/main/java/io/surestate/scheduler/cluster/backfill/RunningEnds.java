@@ -1,0 +1,149 @@
+package io.surestate.scheduler.cluster.backfill;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.scheduler.cluster.backfill.BackfillPlanner.End;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the running jobs that have a time limit in the order of their ends, both by their limits and by their predictions. A backfill
+ * reservation then costs time only for the ends that it waits for. Not thread-safe.
+ */
+public final class RunningEnds {
+    private static final Comparator<Running> BY_LIMIT =
+            Comparator.comparingLong(Running::expires).thenComparing(Running::uid);
+    private static final Comparator<Expected> BY_TIME =
+            Comparator.comparingLong(Expected::time).thenComparing(Expected::job, BY_LIMIT);
+
+    private final Map<String, Running> byUid = new LinkedHashMap<>();
+    private final TreeSet<Running> byLimit = new TreeSet<>(BY_LIMIT);
+    /** Holds each job at the end that is {@link #expected} at {@link #now}. */
+    private final TreeSet<Expected> byPrediction = new TreeSet<>(BY_TIME);
+
+    private final Map<String, Held> held = new LinkedHashMap<>();
+
+    private long now = Long.MIN_VALUE;
+    private long wallOffset;
+
+    /**
+     * Describes a running job.
+     *
+     * @param expires is in cluster time
+     * @param predicted is a timestamp
+     */
+    private record Running(String uid, long expires, long predicted) {}
+
+    private record Held(JobEntry entry, List<Allocation> allocations) {
+        @SuppressWarnings("ReferenceEquality") // Entries are immutable, and slow to compare.
+        boolean isOf(JobEntry other) {
+            return entry == other;
+        }
+    }
+
+    private record Expected(long time, Running job) {}
+
+    public void set(String uid, long expires, long predicted) {
+        Running job = new Running(uid, expires, predicted);
+        if (!job.equals(byUid.get(uid))) {
+            clear(uid);
+            byUid.put(uid, job);
+            byLimit.add(job);
+            byPrediction.add(expected(job));
+        }
+    }
+
+    public void clear(String uid) {
+        Running job = byUid.remove(uid);
+        if (job != null) {
+            held.remove(uid);
+            byLimit.remove(job);
+            byPrediction.remove(expected(job));
+        }
+    }
+
+    /** Returns when the job reaches its time limit, in cluster time. */
+    public Optional<Long> expires(String uid) {
+        return Optional.ofNullable(byUid.get(uid)).map(Running::expires);
+    }
+
+    int size() {
+        return byUid.size();
+    }
+
+    /** Returns the ends by the time limits, earliest first. */
+    Iterator<End> byLimits(ClusterState state) {
+        long offset = state.meta().getWallOffsetMillis();
+        return byLimit.stream()
+                .map(job -> end(state, job.expires() + offset, job))
+                .iterator();
+    }
+
+    /**
+     * Returns the predicted ends, earliest first. A job that has outlived its prediction is expected to run until its limit.
+     *
+     * @param completing names the jobs that end now
+     */
+    Iterator<End> predicted(ClusterState state, long timestamp, Set<String> completing) {
+        advance(timestamp, state.meta().getWallOffsetMillis());
+        Stream<Expected> due = byPrediction.stream()
+                .takeWhile(end -> end.time() <= timestamp)
+                .filter(end -> !completing.contains(end.job().uid()));
+        Stream<Expected> ending = completing.stream()
+                .flatMap(uid -> Stream.ofNullable(byUid.get(uid)))
+                .map(job -> new Expected(timestamp, job));
+        Stream<Expected> later = byPrediction.stream()
+                .filter(end ->
+                        end.time() > timestamp && !completing.contains(end.job().uid()));
+        return Stream.concat(Stream.concat(due, ending).sorted(BY_TIME), later)
+                .map(end -> end(state, end.time(), end.job()))
+                .iterator();
+    }
+
+    private End end(ClusterState state, long time, Running job) {
+        return new End(
+                time,
+                () -> state.job(job.uid())
+                        .map(entry -> allocations(state, job.uid(), entry))
+                        .orElse(List.of()));
+    }
+
+    /** A job's allocations change only with its entry, except for their shares of budgets and fabric pools. */
+    private List<Allocation> allocations(ClusterState state, String uid, JobEntry entry) {
+        if (!state.domains().isEmpty()) {
+            return JobFacts.allocations(state, entry);
+        }
+        Held known = held.get(uid);
+        if (known == null || !known.isOf(entry)) {
+            known = new Held(entry, JobFacts.allocations(state, entry));
+            held.put(uid, known);
+        }
+        return known.allocations();
+    }
+
+    /** Moves the jobs whose predictions have passed to their limits. If a clock was set, it sorts all again. */
+    private void advance(long timestamp, long wallOffsetMillis) {
+        boolean steady = timestamp >= now && wallOffsetMillis == wallOffset;
+        List<Expected> outdated = byPrediction.stream()
+                .takeWhile(end -> !steady || end.time() <= timestamp)
+                .toList();
+        now = timestamp;
+        wallOffset = wallOffsetMillis;
+        outdated.forEach(byPrediction::remove);
+        outdated.forEach(end -> byPrediction.add(expected(end.job())));
+    }
+
+    private Expected expected(Running job) {
+        long limit = job.expires() + wallOffset;
+        return new Expected(job.predicted() > now ? Math.min(job.predicted(), limit) : limit, job);
+    }
+}

@@ -1,0 +1,206 @@
+package io.surestate.scheduler.cluster.pending;
+
+import io.surestate.api.JobClasses;
+import io.surestate.api.TimeLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.HungPaths;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.jobclass.ClassRules;
+import io.surestate.scheduler.queue.JobQueue;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.query.JobClassLookup;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
+public final class PendingJobs {
+    /**
+     * A job in the queue. One that names several partitions is there once for each.
+     *
+     * @param alternative says that the job is given as it would be in a further partition
+     */
+    public record Entry(
+            long id, Job job, RequestClass requests, LimitedRequest limited, boolean alternative, boolean hasImages) {
+        public QuotaAccounts accounts() {
+            return limited.key.accounts();
+        }
+
+        public PendingGang gang(UsageTracker tracker) {
+            return new PendingGang(
+                    job.getUid(),
+                    job.getGeneration(),
+                    job.getStatus().getAttempt(),
+                    requests.variants(tracker),
+                    List.of(),
+                    true,
+                    AvoidedNodes.of(job, requests.excluded)
+                            .withOversized(requests.oversized(tracker))
+                            .withHung(tracker.hungPaths().filterFor(requests.key.hungPaths())));
+        }
+    }
+
+    private static final int RECENT_NEEDS_MAX = 1_024;
+
+    private final JobQueue queue;
+    private final UsageTracker tracker;
+    private final Map<String, Entry> byUid = new ConcurrentHashMap<>();
+    private final Map<String, List<Entry>> alternatives = new LinkedHashMap<>();
+    private final Map<Long, Entry> byId = new LinkedHashMap<>();
+    private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
+    private final Map<LimitedRequest.Key, LimitedRequest> byAccounts = new LinkedHashMap<>();
+    private final Map<JobSpec, JobSpec> recentNeeds = new LinkedHashMap<>();
+    private long nextId;
+    private long classesCreated;
+    private boolean groups = true;
+
+    public PendingJobs(JobQueue queue, UsageTracker tracker) {
+        this.queue = queue;
+        this.tracker = tracker;
+    }
+
+    public JobQueue queue() {
+        return queue;
+    }
+
+    /** Queues further jobs without a group, so that no pass skips them. */
+    public void stopGrouping() {
+        groups = false;
+    }
+
+    public int size() {
+        return byUid.size();
+    }
+
+    public Collection<RequestClass> classes() {
+        return classes.values();
+    }
+
+    public long classesCreated() {
+        return classesCreated;
+    }
+
+    public Optional<Entry> named(String uid) {
+        return Optional.ofNullable(byUid.get(uid));
+    }
+
+    public Entry of(QueuedJob job) {
+        return Objects.requireNonNull(byId.get(job.id()));
+    }
+
+    /** Adds a job, or replaces an older version of it. */
+    public void put(Job job, long clusterMillis) {
+        Entry entry = entry(named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++), job, clusterMillis, false);
+        List<Entry> others = job.getSpec().getClassChoicesCount() == 0
+                ? List.of()
+                : JobClasses.alternatives(job, JobClassLookup.all(tracker.state())).stream()
+                        .map(moved -> entry(nextId++, moved, clusterMillis, true))
+                        .toList();
+        remove(job.getUid());
+        byUid.put(job.getUid(), entry);
+        enqueue(entry);
+        if (!others.isEmpty()) {
+            alternatives.put(job.getUid(), others);
+            others.forEach(this::enqueue);
+        }
+    }
+
+    /** Counts the job in its classes before its older version leaves them, so that they keep what they have cached. */
+    private Entry entry(long id, Job job, long clusterMillis, boolean alternative) {
+        ClassRules rules = tracker.rules();
+        RequestClass requests = classes.computeIfAbsent(
+                new RequestClass.Key(
+                        job.getTenant(),
+                        shared(JobFacts.needs(job.getSpec())),
+                        SuspectNodes.at(job, clusterMillis),
+                        rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
+                                ? job.getSpec().getQos()
+                                : "",
+                        tracker.hungPaths().neededBy(job)),
+                key -> new RequestClass(key, classesCreated++));
+        requests.add(JobFacts.shortestLimit(job), alternative);
+        LimitedRequest limited =
+                byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
+        limited.jobs++;
+        return new Entry(
+                id,
+                job,
+                requests,
+                limited,
+                alternative,
+                job.getSpec().getGroupsList().stream()
+                        .anyMatch(group -> !group.getImage().isEmpty()));
+    }
+
+    /** Returns one instance for equal needs, since caches compare them in each search, and messages are slow to compare. */
+    private JobSpec shared(JobSpec needs) {
+        if (recentNeeds.size() > RECENT_NEEDS_MAX) {
+            recentNeeds.remove(recentNeeds.keySet().iterator().next());
+        }
+        return recentNeeds.computeIfAbsent(needs, first -> first);
+    }
+
+    private void enqueue(Entry entry) {
+        byId.put(entry.id(), entry);
+        QueuedJob queued = JobFacts.queued(
+                        entry.id(), entry.job(), entry.requests().request(tracker))
+                .in(entry.accounts().share(), tracker.rules().priority(entry.job()));
+        // A job that fails with its time limit may still start with a lower one, so it is never skipped.
+        if (!groups || TimeLimits.canBeLowered(entry.job().getSpec())) {
+            queue.add(queued);
+        } else {
+            queue.add(queued, entry.limited());
+        }
+    }
+
+    /** Brings the queue to this state. A change of the job classes, of fair share or of the hung paths puts jobs into other classes. */
+    public void follow(ClusterState state, long clusterMillis) {
+        boolean sameRules = tracker.rules().holdIn(state);
+        Set<String> hungBefore = tracker.hungPaths().paths();
+        tracker.follow(state, clusterMillis + state.meta().getWallOffsetMillis());
+        HungPaths hung = tracker.hungPaths();
+        if (!sameRules || !hung.paths().equals(hungBefore)) {
+            byId.values().stream()
+                    .filter(entry -> !entry.alternative())
+                    .filter(entry -> !sameRules
+                            || !hung.neededBy(entry.job())
+                                    .equals(entry.requests().key.hungPaths()))
+                    .toList()
+                    .forEach(entry -> put(entry.job(), clusterMillis));
+        }
+    }
+
+    /** Removes a job, and returns whether it was queued. */
+    public boolean remove(String uid) {
+        Entry entry = byUid.remove(uid);
+        if (entry == null) {
+            return false;
+        }
+        dequeue(entry);
+        Objects.requireNonNullElse(alternatives.remove(uid), List.<Entry>of()).forEach(this::dequeue);
+        return true;
+    }
+
+    private void dequeue(Entry entry) {
+        byId.remove(entry.id());
+        queue.remove(entry.id());
+        entry.requests().remove(JobFacts.shortestLimit(entry.job()), entry.alternative());
+        if (--entry.limited().jobs == 0) {
+            byAccounts.remove(entry.limited().key);
+        }
+        if (entry.requests().isEmpty()) {
+            classes.remove(entry.requests().key);
+        }
+    }
+}

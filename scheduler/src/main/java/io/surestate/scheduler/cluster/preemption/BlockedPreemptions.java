@@ -1,0 +1,53 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.Roles;
+import io.surestate.api.Services;
+import io.surestate.api.v1.Job;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The preemptions that wait for the {@code minReady} of services. The service controller starts further replicas for them, after which
+ * they go ahead. One thread changes it; any may read it.
+ */
+public final class BlockedPreemptions {
+    /** This key takes the place of a job's uid for the preemptions of advance reservations. */
+    static final String RESERVATIONS = "";
+
+    /** Maps the uid of each waiting job to the number of ready replicas that it would preempt of each service. */
+    private final Map<String, Map<String, Integer>> byJob = new ConcurrentHashMap<>();
+
+    void set(String uid, Map<String, Integer> shortfalls) {
+        if (shortfalls.isEmpty()) {
+            byJob.remove(uid);
+        } else {
+            byJob.put(uid, shortfalls);
+        }
+    }
+
+    public void clear(String uid) {
+        byJob.remove(uid);
+    }
+
+    /** Returns, for each service, the most replicas that any blocked preemption needs. */
+    public Map<String, Integer> byService() {
+        Map<String, Integer> most = new TreeMap<>();
+        byJob.values().forEach(shortfalls -> shortfalls.forEach((key, count) -> most.merge(key, count, Math::max)));
+        return most;
+    }
+
+    /**
+     * Explains why the job's preemption is blocked, if it is. The text names a service only to those who may read it.
+     */
+    public Optional<String> reason(Job job) {
+        return Optional.ofNullable(byJob.get(job.getUid())).map(shortfalls -> {
+            String key = shortfalls.keySet().iterator().next();
+            boolean visible = job.getPrincipal().equals(Roles.ANONYMOUS)
+                    || Services.tenantOf(key).equals(Optional.of(job.getTenant()));
+            return "it preempts replicas of " + (visible ? "service " + key : "another tenant's service")
+                    + " once their replacements are ready (minReady)";
+        });
+    }
+}

@@ -1,0 +1,210 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.usage.Bisection;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.jobclass.ClassRules;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.statemachine.state.ConsumableTable;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the cheapest gangs whose preemption lets one job start at a given guarantee level. Single use.
+ *
+ * <p>The job outranks each victim by level, or by priority at the same level, and a running gang's rank never falls.
+ * The ranks of the running gangs therefore only improve, which rules out cycles. A job of a preemptible class
+ * ranks below all others, and among its kind by the priority of its classes.
+ */
+final class VictimSearch {
+    /** At most this many searches try to spare a single victim. */
+    private static final int SPARING_PROBES_MAX = 64;
+
+    private final UsageTracker tracker;
+    private final DefaultScheduler scheduler;
+    private final FutureViews views;
+    private final PendingJobs.Entry job;
+    private final String tenant;
+    private final NodeScope scope;
+    private final int level;
+
+    private record Solution(List<Victim> victims, GangPlacement placement) {}
+
+    VictimSearch(
+            UsageTracker tracker,
+            DefaultScheduler scheduler,
+            FutureViews views,
+            PendingJobs.Entry job,
+            NodeScope scope,
+            int level) {
+        this.tracker = tracker;
+        this.scheduler = scheduler;
+        this.views = views;
+        this.job = job;
+        this.tenant = job.job().getTenant();
+        this.level = level;
+        this.scope = level == 0 ? scope : onGuaranteedDevices(scope);
+    }
+
+    /**
+     * Narrows the scope to the guaranteed device classes, if only some classes of the requested devices are guaranteed.
+     */
+    private NodeScope onGuaranteedDevices(NodeScope all) {
+        TenantTree.Member member = tracker.tree().ancestry(tenant).get(level - 1);
+        Quantities request = job.requests().request(tracker);
+        return member.guarantees(request, request) || request.devices().signum() == 0
+                ? all
+                : all.filter(node -> tracker.meter()
+                        .hasAny(tracker.spec(node), member.guaranteed().keySet()));
+    }
+
+    /**
+     * Returns the evictions and the placement as one gang of a plan, so that nothing is evicted unless the job gets its
+     * resources.
+     *
+     * @param running the running gangs, cheapest first
+     */
+    Optional<GangPlacement> among(List<Victim> running) {
+        List<Victim> candidates = running.stream().filter(this::outranks).toList();
+        Map<Integer, Optional<Solution>> probes = new LinkedHashMap<>();
+        IntFunction<Optional<Solution>> cheapest =
+                count -> probes.computeIfAbsent(count, same -> probe(candidates.subList(0, count)));
+        if (cheapest.apply(candidates.size()).isEmpty()) {
+            return Optional.empty();
+        }
+        int needed = Bisection.first(
+                        level == 0 ? 1 : 0,
+                        candidates.size() + 1,
+                        count -> cheapest.apply(count).isPresent())
+                .orElse(candidates.size());
+        return cheapest.apply(needed)
+                .map(this::spare)
+                .filter(solution -> level > 0 || !solution.victims().isEmpty())
+                .map(this::plan)
+                .filter(gang -> gang.getEvictionsCount() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
+    }
+
+    private boolean outranks(Victim victim) {
+        ClassRules rules = tracker.rules();
+        if (rules.mayPreempt(job.job(), victim.job())) {
+            return true;
+        }
+        if (rules.isPreemptible(job.job())) {
+            return false;
+        }
+        if (victim.job().getTenant().equals(tenant)) {
+            return tracker.tree().member(tenant).tenant().getPreemptLowerPriority()
+                    && rules.priority(victim.job()) < rules.priority(job.job())
+                    && victim.level() <= level;
+        }
+        int common = tracker.tree().commonDepth(tenant, victim.job().getTenant());
+        return victim.level() <= common && common < level;
+    }
+
+    private Optional<Solution> probe(List<Victim> victims) {
+        TenantUsage usage = tracker.usage().overlay();
+        victims.forEach(victim -> subtract(victim, usage));
+        scheduler.show(views.after(victims.stream()
+                .flatMap(victim -> victim.allocations().stream())
+                .toList()));
+        return new QuotaPlacer(scheduler, tracker)
+                .place(job.gang(tracker).smallest(), job.accounts(), usage, scope)
+                .placement()
+                .filter(placement -> reachesLevel(placement, usage))
+                .map(placement -> new Solution(victims, placement));
+    }
+
+    /** The victim still counts as a running job if only a part of its gang is stopped. */
+    private void subtract(Victim victim, TenantUsage usage) {
+        if (!sharesLimit(victim)) {
+            usage.add(victim.job().getTenant(), victim.usage().times(-1));
+            return;
+        }
+        boolean whole = tracker.state()
+                .job(victim.job().getUid())
+                .filter(entry -> JobFacts.allocations(tracker.state(), entry).size()
+                        == victim.allocations().size())
+                .isPresent();
+        usage.add(tracker.rules().accounts(victim.job()), tracker.held(victim.allocations()), -1, whole ? -1 : 0);
+    }
+
+    private boolean sharesLimit(Victim victim) {
+        return !job.accounts().limits().isEmpty()
+                && !Collections.disjoint(
+                        job.accounts().limits(),
+                        tracker.rules().accounts(victim.job()).limits());
+    }
+
+    /**
+     * Returns whether every task of the gang has the guarantee level, computed task by task as {@link Victim} will do
+     * it.
+     */
+    private boolean reachesLevel(GangPlacement gang, TenantUsage before) {
+        TenantUsage usage = before.overlay();
+        for (Placement placement : gang.getPlacementsList()) {
+            Quantities task = tracker.meter().of(placement.getClaim(), tracker.spec(placement.getNode()));
+            if (Victim.level(usage, tenant, task) < level) {
+                return false;
+            }
+            usage.add(tenant, task);
+        }
+        return true;
+    }
+
+    /** Drops the victims that are not needed: first those on other nodes, then single ones, most expensive first. */
+    private Solution spare(Solution found) {
+        Set<String> nodes = found.placement().getPlacementsList().stream()
+                .map(Placement::getNode)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Predicate<Victim> onNodes =
+                victim -> victim.allocations().stream().anyMatch(allocation -> nodes.contains(allocation.getNode()));
+        Predicate<Victim> related =
+                victim -> tracker.tree().commonDepth(tenant, victim.job().getTenant()) > 0
+                        || sharesLimit(victim)
+                        || victim.allocations().stream().anyMatch(ConsumableTable::in);
+        Solution best = probe(found.victims().stream().filter(onNodes).toList())
+                .or(() -> probe(
+                        found.victims().stream().filter(onNodes.or(related)).toList()))
+                .orElse(found);
+        List<Victim> victims = best.victims();
+        for (int i = victims.size() - 1; i >= Math.max(0, victims.size() - SPARING_PROBES_MAX); i--) {
+            Victim spared = victims.get(i);
+            best = probe(best.victims().stream()
+                            .filter(victim -> !victim.allocations().equals(spared.allocations()))
+                            .toList())
+                    .orElse(best);
+        }
+        return best;
+    }
+
+    private GangPlacement plan(Solution solution) {
+        GangPlacement.Builder gang = solution.placement().toBuilder().setNominate(true);
+        for (Victim victim : solution.victims()) {
+            String why =
+                    victim.job().getTenant().equals(tenant) || tracker.rules().mayPreempt(job.job(), victim.job())
+                            ? "higher priority of "
+                            : "borrowed quota reclaimed for ";
+            gang.addAllEvictions(
+                    Victim.evictions(victim.allocations(), why + JobFacts.nameFor(victim.job(), job.job())));
+        }
+        return gang.build();
+    }
+}

@@ -1,0 +1,41 @@
+package io.surestate.scheduler.cluster.reason;
+
+import io.surestate.api.Words;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.RestartStatus;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.statemachine.job.InPlaceRestart;
+import io.surestate.statemachine.state.value.JobState;
+import java.util.Optional;
+
+/** Says what a nominated gang that restarts in place waits for. Pure. */
+public final class RestartReason {
+    private RestartReason() {}
+
+    /** Returns the wait code of any nominated job. */
+    public static WaitCode code(Job job) {
+        JobStatus status = job.getStatus();
+        if (status.getRestart().getMissingTasks() > 0) {
+            return WaitCode.WAIT_CODE_REPLACEMENT;
+        }
+        return InPlaceRestart.mayStart(job) ? WaitCode.WAIT_CODE_NOMINATED : WaitCode.WAIT_CODE_RETRY_BACKOFF;
+    }
+
+    /** Returns the reason, or empty if the job waits for neither replacements nor its backoff. */
+    public static Optional<String> of(Job job) {
+        if (JobState.of(job) != JobState.NOMINATED_IN_PLACE || InPlaceRestart.mayStart(job)) {
+            return Optional.empty();
+        }
+        RestartStatus restart = job.getStatus().getRestart();
+        if (restart.getMissingTasks() == 0) {
+            return Optional.of("the end of its backoff; it keeps its nodes");
+        }
+        String suspects = String.join(", ", restart.getSuspectNodesList());
+        return Optional.of("a replacement node for " + Words.counted(restart.getMissingTasks(), "task")
+                + "; it keeps its other nodes for up to " + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX / 1_000
+                + " s, and then "
+                + (suspects.isEmpty() ? "" : "uses " + suspects + " again if it can, or ") + "returns to the queue");
+    }
+}

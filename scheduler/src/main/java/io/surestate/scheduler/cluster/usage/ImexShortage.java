@@ -1,0 +1,121 @@
+package io.surestate.scheduler.cluster.usage;
+
+import io.surestate.api.Supernodes;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.filter.ImexFilter;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.ImexChannels;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Finds the nodes on which the ledger would refuse a job for want of an IMEX channel. Not thread-safe. */
+public final class ImexShortage {
+    /** Maps each NVLink domain to the smallest number of channels among its nodes that can assign any. */
+    private final Map<String, Integer> fewestChannels = new TreeMap<>();
+
+    private long filterAtRevision = -1;
+    private Optional<ImexFilter> filter = Optional.empty();
+
+    /** Creates an instance that stays valid while the nodes have the hardware of this state. */
+    public ImexShortage(ClusterState state) {
+        for (NodeEntry entry : state.nodes()) {
+            NodeSpec node = entry.node().getSpec();
+            if (assigns(node)) {
+                fewestChannels.merge(Supernodes.nvlinkDomain(node), node.getImexChannels(), Math::min);
+            }
+        }
+    }
+
+    private static boolean assigns(NodeSpec node) {
+        return ImexChannels.offers(node.getImexChannels(), ImexChannels.SHARED + 1);
+    }
+
+    /**
+     * Returns the filter for a job that has no allocations, or empty if no node is short of channels or the job needs
+     * none.
+     */
+    public Optional<ImexFilter> filterFor(ClusterState state, Job job) {
+        if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(job.getSpec())) {
+            return Optional.empty();
+        }
+        if (filterAtRevision != state.revision()) {
+            filterAtRevision = state.revision();
+            filter = exhausted(state);
+        }
+        return filter;
+    }
+
+    /** Returns the scope without the nodes that are short of channels. */
+    public NodeScope narrow(ClusterState state, Job job, NodeScope scope) {
+        return filterFor(state, job).map(scope::with).orElse(scope);
+    }
+
+    /**
+     * Narrows the scope for a running job, whose new tasks must use the channel that it already has in their domain.
+     */
+    public NodeScope narrowForGrowth(ClusterState state, JobEntry entry, NodeScope scope) {
+        if (!ImexChannels.areNeededBy(entry.job().getSpec())) {
+            return scope;
+        }
+        Map<String, Integer> used = ImexChannels.usedBy(state, entry);
+        Map<String, String> exhausted =
+                filterFor(state, entry.job()).map(ImexFilter::domains).orElse(Collections.emptySortedMap());
+        if (exhausted.isEmpty() && used.values().stream().allMatch(number -> number == ImexChannels.SHARED)) {
+            return scope;
+        }
+        return scope.filter(name -> {
+            NodeSpec node = state.node(name).orElseThrow().node().getSpec();
+            Integer own = used.get(Supernodes.nvlinkDomain(node));
+            return own == null ? !exhausted.containsKey(name) : ImexChannels.offers(node.getImexChannels(), own);
+        });
+    }
+
+    /**
+     * Returns whether a plan must end with this gang. It may take the last channel of a domain, and the ledger would
+     * then refuse the next gang.
+     *
+     * @param gangs the number of gangs in the plan, including this one
+     */
+    public boolean endsPlan(ClusterState state, GangPlacement last, int gangs) {
+        return !fewestChannels.isEmpty()
+                && state.job(last.getJobUid())
+                        .filter(entry -> ImexChannels.areNeededBy(entry.job().getSpec()))
+                        .isPresent()
+                && last.getPlacementsList().stream()
+                        .flatMap(task -> state.node(task.getNode()).stream())
+                        .map(node -> Supernodes.nvlinkDomain(node.node().getSpec()))
+                        .distinct()
+                        .anyMatch(domain -> state.imexHolderCount(domain) + gangs
+                                >= fewestChannels.getOrDefault(domain, Integer.MAX_VALUE) - 1);
+    }
+
+    private Optional<ImexFilter> exhausted(ClusterState state) {
+        Map<String, Integer> lowestFree = new TreeMap<>();
+        fewestChannels.forEach((domain, channels) -> {
+            if (state.imexHolderCount(domain) >= channels - 1) {
+                lowestFree.put(domain, ImexChannels.lowestFree(state, domain));
+            }
+        });
+        if (lowestFree.isEmpty()) {
+            return Optional.empty();
+        }
+        SortedMap<String, String> domains = new TreeMap<>();
+        for (NodeEntry entry : state.nodes()) {
+            NodeSpec node = entry.node().getSpec();
+            String domain = Supernodes.nvlinkDomain(node);
+            int next = lowestFree.getOrDefault(domain, ImexChannels.SHARED);
+            if (assigns(node) && !ImexChannels.offers(node.getImexChannels(), next)) {
+                domains.put(entry.node().getName(), domain);
+            }
+        }
+        return domains.isEmpty() ? Optional.empty() : Optional.of(new ImexFilter(domains));
+    }
+}
