@@ -16,9 +16,8 @@ import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.SubmitJobHandler;
-import io.surestate.statemachine.job.change.AmendJobHandler;
+import io.surestate.statemachine.job.change.BulkChangeHandler;
 import io.surestate.statemachine.job.change.CancelJobHandler;
-import io.surestate.statemachine.job.change.ChangeJobsHandler;
 import io.surestate.statemachine.job.change.ReconcileJobsHandler;
 import io.surestate.statemachine.job.change.RequeueJobHandler;
 import io.surestate.statemachine.job.change.ResizeJobHandler;
@@ -62,8 +61,8 @@ final class StandardHandlers implements CommandHandlers {
     private final CancelJobHandler cancelJob = new CancelJobHandler();
     private final ResizeJobHandler resizeJob = new ResizeJobHandler();
     private final UpdateJobHandler updateJob = new UpdateJobHandler();
-    private final AmendJobHandler amendJob = new AmendJobHandler();
-    private final ChangeJobsHandler changeJobs = new ChangeJobsHandler();
+
+    private final BulkChangeHandler changeJobs = new BulkChangeHandler();
     private final StallJobHandler stallJob = new StallJobHandler();
     private final RequeueJobHandler requeueJob = new RequeueJobHandler();
     private final SignalJobHandler signalJob = new SignalJobHandler();
@@ -115,7 +114,7 @@ final class StandardHandlers implements CommandHandlers {
             case CANCEL_JOB -> cancelJob.decide(txn, envelope.getCancelJob());
             case RESIZE_JOB -> resizeJob.decide(txn, envelope.getResizeJob());
             case UPDATE_JOB -> updateJob.decide(txn, envelope.getUpdateJob());
-            case AMEND_JOB -> amendJob.decide(txn, envelope.getAmendJob());
+            case AMEND_JOB -> updateJob.decide(txn, envelope.getAmendJob());
             case CHANGE_JOBS -> changeJobs.decide(txn, envelope.getChangeJobs());
             case STALL_JOB -> stallJob.decide(txn, envelope.getStallJob());
             case REQUEUE_JOB -> requeueJob.decide(txn, envelope.getRequeueJob());

@@ -17,7 +17,6 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.job.change.UpdateJobHandler;
 import io.surestate.statemachine.job.failure.FailureClass;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -110,7 +109,7 @@ public final class Rollbacks {
             String reason =
                     Tasks.cut("step " + step + " was gone when the job had stopped (expected: " + expected(kept) + ")");
             edit.status().setReason(reason);
-            var unused = UpdateJobHandler.setHeld(txn, edit.commit(), true, reason);
+            var unused = HeldJobs.setHeld(txn, edit.commit(), true, reason);
         }
     }
 

@@ -72,7 +72,7 @@ final class ChangeAdmission {
             command.setPriority(request.getPriority());
         }
         if (request.hasChanges()) {
-            FurtherChangeAdmission.check(request.getChanges());
+            PatchAdmission.check(request.getChanges());
             command.setChanges(request.getChanges());
         }
         return (view, target) -> {
@@ -82,7 +82,7 @@ final class ChangeAdmission {
                     throw Problems.invalid("changes: set (expected: none from a peer region)");
                 }
                 Job job = new JobScope(target.tenant(), false).require(view, target.job());
-                FurtherChangeAdmission.complete(view, job, amend.setJob(job.getUid()), unreviewed);
+                PatchAdmission.complete(view, job, amend.setJob(job.getUid()), unreviewed);
             }
             return Envelope.newBuilder().setAmendJob(amend);
         };

@@ -72,7 +72,7 @@ class PurgedDependenciesTest {
     private void update(String job, Dependencies.Builder dependencies) {
         AmendJob.Builder command = AmendJob.newBuilder().setTenant("default").setJob(job);
         command.getChangesBuilder().setDependencies(dependencies);
-        FurtherChangeAdmission.complete(cluster.view(), cluster.job(job), command, false);
+        PatchAdmission.complete(cluster.view(), cluster.job(job), command, false);
         assertThat(cluster.run(Envelope.newBuilder().setAmendJob(command))
                         .getRejected()
                         .getMessage())

@@ -13,6 +13,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.Gang;
+import io.surestate.statemachine.job.HeldJobs;
 import io.surestate.statemachine.job.JobAllocations;
 import io.surestate.statemachine.job.JobEdit;
 import io.surestate.statemachine.job.JobTimers;
@@ -98,7 +99,7 @@ public final class RequeueJobHandler {
         if (!command.getHold()) {
             return job;
         }
-        Job held = UpdateJobHandler.setHeld(txn, job, true);
+        Job held = HeldJobs.setHeld(txn, job, true);
         if (!command.getSpecialExit() || !txn.hasLevel(FeatureLevels.REQUEUE_FINISHED)) {
             return held;
         }

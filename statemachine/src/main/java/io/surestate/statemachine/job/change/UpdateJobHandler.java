@@ -5,17 +5,33 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.TenantLimits;
+import io.surestate.log.v1.AmendJob;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.UpdateJob;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.job.JobAllocations;
+import io.surestate.statemachine.job.HeldJobs;
 import io.surestate.statemachine.job.JobEdit;
+import io.surestate.statemachine.job.JobTimers;
 import io.surestate.statemachine.job.LiveJobs;
 import io.surestate.statemachine.job.Tasks;
+import io.surestate.statemachine.job.limits.SubmissionLimits;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
-/** Holds or releases a job, or records why its external scheduler lets it wait. Idempotent. */
+/**
+ * Changes the fields of a live job, or of an array and its elements. A command takes effect whole or not at all, and a
+ * repeated one changes nothing.
+ *
+ * <p>The log has two commands for this. {@link UpdateJob} carries a hold or the reason of an external scheduler, and
+ * {@link AmendJob} any other change. {@link HeldJobs} changes the hold, {@link TimeLimitUpdate} the time limit, {@link
+ * StartConditions} when and in which class a waiting job may start, and {@link JobPatcher} the annotations and an
+ * array's throttle.
+ */
 public final class UpdateJobHandler {
     public Outcome decide(StateTransaction txn, UpdateJob command) {
         if (!txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
@@ -25,6 +41,14 @@ public final class UpdateJobHandler {
                 txn, command.getTenant(), command.getJob(), (within, job) -> update(within, job, command));
     }
 
+    public Outcome decide(StateTransaction txn, AmendJob command) {
+        if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
+        }
+        return LiveJobs.change(
+                txn, command.getTenant(), command.getJob(), (within, job) -> amendWithPatch(within, job, command));
+    }
+
     private static Outcome update(StateTransaction txn, Job job, UpdateJob command) {
         if (command.hasSchedulerReason()) {
             return setReason(txn, job, command.getSchedulerReason());
@@ -32,34 +56,8 @@ public final class UpdateJobHandler {
         if (!command.hasHeld()) {
             return Outcomes.job(job);
         }
-        txn.state().elements(job).forEach(element -> setHeld(txn, element.job(), command.getHeld()));
-        return Outcomes.job(setHeld(txn, job, command.getHeld()));
-    }
-
-    public static Job setHeld(StateTransaction txn, Job job, boolean held) {
-        return setHeld(txn, job, held, "");
-    }
-
-    public static Job setHeld(StateTransaction txn, Job job, boolean held, String why) {
-        if (job.getSpec().getHeld() == held) {
-            return job;
-        }
-        JobEdit edit = new JobEdit(txn, held ? withoutNomination(txn, job) : job);
-        edit.job().setGeneration(job.getGeneration() + 1).getSpecBuilder().setHeld(held);
-        edit.status().clearSpecialExit();
-        edit.event(held ? JobEventKind.JOB_EVENT_KIND_HELD : JobEventKind.JOB_EVENT_KIND_RELEASED, why);
-        return edit.commit();
-    }
-
-    /** A nomination would start the next attempt in spite of the hold. */
-    private static Job withoutNomination(StateTransaction txn, Job job) {
-        if (!txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS)
-                || job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
-                || txn.state().nominatedFor(job.getUid()).isEmpty()) {
-            return job;
-        }
-        JobAllocations.withdraw(txn, job.getUid(), "the job is held");
-        return LiveJobs.entry(txn, job).job();
+        txn.state().elements(job).forEach(element -> HeldJobs.setHeld(txn, element.job(), command.getHeld()));
+        return Outcomes.job(HeldJobs.setHeld(txn, job, command.getHeld()));
     }
 
     /** The generation stays, so that the scheduler's plans remain valid. */
@@ -75,5 +73,64 @@ public final class UpdateJobHandler {
         JobEdit edit = new JobEdit(txn, job);
         edit.status().setSchedulerReason(Tasks.cut(reason));
         return Outcomes.job(edit.commit());
+    }
+
+    /** A new time limit must suit the new class and deadline, and the reverse, so each is checked with the other in place. */
+    private static Outcome amendWithPatch(StateTransaction txn, Job job, AmendJob command) {
+        if (!command.hasChanges() || !txn.hasLevel(FeatureLevels.ELEMENT_CHANGES) || JobTimers.isEnding(job)) {
+            return refusal(txn, job, command).orElseGet(() -> amendAll(txn, job, command));
+        }
+        JobPatcher patcher = new JobPatcher(txn.branch(), command.getChanges());
+        Optional<Outcome> refused = patcher.refusal(job);
+        if (refused.isPresent()) {
+            return refused.get();
+        }
+        Job changed = patcher.applyTo(job);
+        Outcome outcome =
+                refusal(patcher.txn(), changed, command).orElseGet(() -> amendAll(patcher.txn(), changed, command));
+        refused = outcome.hasRejected()
+                ? Optional.of(outcome)
+                : patcher.startConditions().refusalOfResult(outcome.getJob());
+        if (refused.isEmpty()) {
+            txn.take(patcher.txn());
+        }
+        return refused.orElse(outcome);
+    }
+
+    private static Optional<Outcome> refusal(StateTransaction txn, Job job, AmendJob command) {
+        if (JobTimers.isEnding(job)) {
+            return Optional.of(LiveJobs.illegal(job, "a job that is not ending"));
+        }
+        TenantLimits limits = txn.state().policy().limits(job.getTenant());
+        Optional<Outcome> priority =
+                command.hasPriority() && !(command.getMayRaise() && txn.hasLevel(FeatureLevels.OPERATOR_PRIORITY))
+                        ? SubmissionLimits.priorityRefusal(limits, job, command.getPriority())
+                        : Optional.empty();
+        return priority.or(() -> new TimeLimitUpdate(txn, command).refusal(job, limits));
+    }
+
+    private static Outcome amendAll(StateTransaction txn, Job job, AmendJob command) {
+        txn.state().elements(job).stream()
+                .map(JobEntry::job)
+                .filter(element -> !JobTimers.isEnding(element) && !LiveJobs.isOutOfReach(txn, element))
+                .forEach(element -> amend(txn, element, command));
+        return Outcomes.job(amend(txn, job, command));
+    }
+
+    private static Job amend(StateTransaction txn, Job before, AmendJob command) {
+        Job job = command.hasHeld() ? HeldJobs.setHeld(txn, before, command.getHeld()) : before;
+        JobEdit edit = new JobEdit(txn, job);
+        List<String> changes = new ArrayList<>();
+        new TimeLimitUpdate(txn, command).applyTo(edit, job).ifPresent(changes::add);
+        if (command.hasPriority() && command.getPriority() != job.getSpec().getPriority()) {
+            edit.job().getSpecBuilder().setPriority(command.getPriority());
+            changes.add("priority " + job.getSpec().getPriority() + " to " + command.getPriority());
+        }
+        if (changes.isEmpty()) {
+            return job;
+        }
+        edit.job().setGeneration(job.getGeneration() + 1);
+        edit.event(JobEventKind.JOB_EVENT_KIND_UPDATED, String.join(", ", changes));
+        return edit.commit();
     }
 }

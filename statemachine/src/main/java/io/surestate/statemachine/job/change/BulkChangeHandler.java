@@ -13,13 +13,12 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 
 /** Cancels or updates several jobs, each as its own command would. What follows from the changes is derived once, after the last. */
-public final class ChangeJobsHandler {
+public final class BulkChangeHandler {
     /** The rest of a stored outcome suffices for the uids, phases and codes of all results. */
     private static final int MESSAGES_BYTES_MAX = ApiLimits.OUTCOME_BYTES_MAX / 2;
 
     private final CancelJobHandler cancel = new CancelJobHandler();
     private final UpdateJobHandler update = new UpdateJobHandler();
-    private final AmendJobHandler amend = new AmendJobHandler();
 
     public Outcome decide(StateTransaction txn, ChangeJobs command) {
         if (!txn.hasLevel(FeatureLevels.BULK_CHANGES)) {
@@ -54,7 +53,7 @@ public final class ChangeJobsHandler {
             case CANCEL -> cancel.decide(txn, change.getCancel());
             case CANCEL_ELEMENTS -> cancel.decide(txn, change.getCancelElements());
             case UPDATE -> update.decide(txn, change.getUpdate());
-            case AMEND -> amend.decide(txn, change.getAmend());
+            case AMEND -> update.decide(txn, change.getAmend());
             case CHANGE_NOT_SET ->
                 Outcomes.rejected(ErrorCode.ERROR_CODE_UNSUPPORTED, "change", "", "one that this version knows");
         };

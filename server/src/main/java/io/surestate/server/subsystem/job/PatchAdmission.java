@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Validates the further changes of a job by the rules of a submission. May read the store. Throws {@link Refused}. */
-final class FurtherChangeAdmission {
-    private FurtherChangeAdmission() {}
+/** Validates the patch of a job by the rules of a submission. May read the store. Throws {@link Refused}. */
+final class PatchAdmission {
+    private PatchAdmission() {}
 
     /** Checks what needs no state. */
     static void check(JobPatch changes) {

@@ -1,0 +1,38 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEventKind;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
+
+/** Holds or releases one job. A held job keeps its place in the queue, and no scheduler may start it. */
+public final class HeldJobs {
+    private HeldJobs() {}
+
+    public static Job setHeld(StateTransaction txn, Job job, boolean held) {
+        return setHeld(txn, job, held, "");
+    }
+
+    public static Job setHeld(StateTransaction txn, Job job, boolean held, String why) {
+        if (job.getSpec().getHeld() == held) {
+            return job;
+        }
+        JobEdit edit = new JobEdit(txn, held ? withoutNomination(txn, job) : job);
+        edit.job().setGeneration(job.getGeneration() + 1).getSpecBuilder().setHeld(held);
+        edit.status().clearSpecialExit();
+        edit.event(held ? JobEventKind.JOB_EVENT_KIND_HELD : JobEventKind.JOB_EVENT_KIND_RELEASED, why);
+        return edit.commit();
+    }
+
+    /** A nomination would start the next attempt in spite of the hold. */
+    private static Job withoutNomination(StateTransaction txn, Job job) {
+        if (!txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS)
+                || job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                || txn.state().nominatedFor(job.getUid()).isEmpty()) {
+            return job;
+        }
+        JobAllocations.withdraw(txn, job.getUid(), "the job is held");
+        return LiveJobs.entry(txn, job).job();
+    }
+}
