@@ -1,6 +1,8 @@
 package io.surestate.command.cluster;
 
+import io.surestate.api.field.NeededLevel;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.JobPatch;
 import io.surestate.command.CliException;
 import io.surestate.statemachine.decision.FeatureLevels;
 
@@ -12,6 +14,12 @@ public record ClusterLevel(int level) {
 
     public void requireJobChanges() {
         require(FeatureLevels.JOB_CHANGES, "to change a time limit or priority");
+    }
+
+    public void requireFor(JobPatch patch) {
+        require(
+                Math.max(FeatureLevels.ELEMENT_CHANGES, NeededLevel.ofPatch(patch)),
+                "to change more than a time limit or priority");
     }
 
     public void require(int needed, String purpose) {

@@ -38,9 +38,6 @@ public final class FeatureLevels {
     /** Tenants, advance reservations and queue settings are stored, and so are a job's allocation time and predicted run time. */
     public static final int TENANTS = 7;
 
-    /** A job can have a stop grace of its own. */
-    public static final int STOP_GRACE = 8;
-
     /** Jobs record where their type comes from, and the type INFERENCE exists. */
     public static final int JOB_TYPES = 8;
 
@@ -99,9 +96,6 @@ public final class FeatureLevels {
 
     /** Device requests can require capabilities. */
     public static final int DEVICE_CAPABILITIES = 8;
-
-    /** Jobs can have an upload, inputs and webhooks. */
-    public static final int STAGING_AND_WEBHOOKS = 8;
 
     /** The time limit and priority of a live job can be changed, and it can be requeued and signalled. */
     public static final int JOB_CHANGES = 8;
@@ -206,9 +200,6 @@ public final class FeatureLevels {
     /** History has sums of usage and loses details before records. Allocations record cluster time, and capacity includes cores. */
     public static final int USAGE_SUMS = 11;
 
-    /** A webhook can ask for the warning of an idle policy. */
-    public static final int IDLE_NOTIFICATIONS = 11;
-
     /** The limits on live jobs, tasks, allocations, secrets and services have a reserve above them. */
     public static final int RESERVES = 11;
 
@@ -238,9 +229,6 @@ public final class FeatureLevels {
 
     /** The exit of a program counts although its node was rebooted or lost before the task's final report. */
     public static final int LATE_EXITS = 12;
-
-    /** A job can forbid a second start of its program. */
-    public static final int NO_REQUEUE = 12;
 
     /** Tasks record the checkpoint steps that they keep, and a job can roll back to one. */
     public static final int ROLLBACKS = 12;

@@ -5,7 +5,9 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.GenericDescriptor;
+import io.surestate.api.field.DeclaredField;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobField;
 import io.surestate.api.v1.ManifestField;
 import io.surestate.api.v1.Options;
 import io.surestate.api.v1.Unit;
@@ -101,14 +103,25 @@ final class JobPage {
 
     private static String description(FieldDescriptor field) throws IOException {
         List<String> lines = new ArrayList<>();
-        lines.add(Page.described(field.getFullName(), comment(field.getContainingType(), field.getName())));
+        lines.add(Page.described(field.getFullName(), comment(field.getContainingType(), field.getName()))
+                + rules(DeclaredField.declarationOf(field)));
         for (EnumValueDescriptor value : values(field)) {
-            String comment = comment(value.getType(), value.getName());
+            String comment =
+                    (comment(value.getType(), value.getName()) + rules(DeclaredField.declarationOf(value))).strip();
             if (!comment.isEmpty()) {
                 lines.add(Page.code(EnumNames.shortName(value)) + ": " + comment);
             }
         }
         return String.join("<br>", lines);
+    }
+
+    private static String rules(JobField declared) {
+        return (declared.getLevel() > 1 ? " It needs feature level " + declared.getLevel() + "." : "")
+                + switch (declared.getUpdate()) {
+                    case WHILE_PENDING -> " It can be changed while the job is pending.";
+                    case WHILE_LIVE -> " It can be changed until the job ends.";
+                    default -> "";
+                };
     }
 
     /** Compiled descriptors carry no comments, so this reads the source. */

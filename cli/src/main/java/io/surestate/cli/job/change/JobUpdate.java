@@ -12,7 +12,6 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Times;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -98,11 +97,10 @@ public final class JobUpdate extends ClusterCommand {
         UpdateJobRequest.Builder request = UpdateJobRequest.newBuilder();
         time.map(SchedulingOptions::limitMillis).ifPresent(request::setTimeLimitMillis);
         priority.ifPresent(request::setPriority);
-        JobPatch further = further();
-        if (!further.equals(JobPatch.getDefaultInstance())) {
-            ClusterLevel.of(session.status().getMeta())
-                    .require(FeatureLevels.ELEMENT_CHANGES, "to change more than a time limit or priority");
-            request.setChanges(further);
+        JobPatch patch = patch();
+        if (!patch.equals(JobPatch.getDefaultInstance())) {
+            ClusterLevel.of(session.status().getMeta()).requireFor(patch);
+            request.setChanges(patch);
         } else if (time.isEmpty() && priority.isEmpty()) {
             throw CliException.usage("change: missing (expected: --time, --priority or another that --help lists)");
         } else {
@@ -113,7 +111,7 @@ public final class JobUpdate extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    private JobPatch further() {
+    private JobPatch patch() {
         JobPatch.Builder changes = JobPatch.newBuilder();
         maxRunning.ifPresent(changes::setMaxRunning);
         minTime.map(text -> Times.limitMillis("--min-time", text)).ifPresent(changes::setMinTimeLimitMillis);

@@ -1,27 +1,20 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.api.Capabilities;
-import io.surestate.api.JobClasses;
-import io.surestate.api.StagedFiles;
-import io.surestate.api.TaskSizes;
-import io.surestate.api.v1.Dependencies;
+import io.surestate.api.field.NeededLevel;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.SubmitJobResponse;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.queue.ExplanationView;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.SizeReports;
 import io.surestate.command.input.OutputPaths;
@@ -31,9 +24,7 @@ import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
 import io.surestate.manifest.Quantity;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -48,42 +39,14 @@ record Submission(Job job, boolean defaultMemory) {
 
     private static final int EXPLAINED_MAX = 10;
 
-    /** Of the fields in {@link #unsafeIfIgnored}. */
-    private static final int LEVEL = 8;
-
     /** Returns the job as the server admitted it. */
     Job send(Session session, RequestHeader header, boolean allowFuture, Submitter submitter) {
-        unsafeIfIgnored().ifPresent(field -> {
-            if (session.status().getMeta().getFeatureLevel() < LEVEL) {
-                throw CliException.refused(field + " (expected: a cluster at feature level " + LEVEL + ")");
-            }
-        });
+        NeededLevel needed = NeededLevel.forClients(job.getSpec());
+        if (!needed.equals(NeededLevel.ANY) && session.status().getMeta().getFeatureLevel() < needed.level()) {
+            throw CliException.refused("ILLEGAL_STATE: " + needed.path()
+                    + ": set (expected: a cluster at feature level " + needed.level() + ")");
+        }
         OutputPaths.check(job.getSpec(), submitter);
-        if (!JobClasses.of(job.getSpec()).isEmpty()
-                && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
-            throw CliException.refused(
-                    "class, qos: set (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
-        }
-        Dependencies dependencies = job.getSpec().getDependencies();
-        if ((job.getSpec().getMinTimeLimitMillis() != 0 || dependencies.getAny() || dependencies.getKeepPending())
-                && session.status().getMeta().getFeatureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
-            throw CliException.refused(
-                    "minTimeLimit, dependencies.any, dependencies.keepPending: set (expected: a cluster"
-                            + " at feature level " + FeatureLevels.DEPENDENCY_OPTIONS + ")");
-        }
-        if ((job.getSpec().hasSavesState()
-                        || !job.getSpec().getStall().getPattern().isEmpty())
-                && session.status().getMeta().getFeatureLevel() < FeatureLevels.SAVED_STATE) {
-            throw CliException.refused("savesState, stall.pattern: set (expected: a cluster at feature level "
-                    + FeatureLevels.SAVED_STATE + ")");
-        }
-        if (job.getSpec().getNoRequeue()) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.NO_REQUEUE, "for noRequeue");
-        }
-        if (job.getSpec().getCheckpoint().getRollBackAfter() != 0) {
-            ClusterLevel.of(session.status().getMeta())
-                    .require(FeatureLevels.ROLLBACKS, "for checkpoint.rollBackAfter");
-        }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
         for (int choice = 0; ; choice++) {
@@ -112,40 +75,6 @@ record Submission(Job job, boolean defaultMemory) {
                 }
             }
         }
-    }
-
-    /** A field that a server of 0.2.0 would ignore, to run the job anywhere, unisolated or without a limit. */
-    private Optional<String> unsafeIfIgnored() {
-        JobSpec spec = job.getSpec();
-        if (spec.getTrusted()) {
-            return Optional.of("UNSUPPORTED: trusted: true");
-        }
-        if (spec.getPoolsCount() > 0 || spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {
-            return Optional.of("ILLEGAL_STATE: pools: set");
-        }
-        if (spec.getNotifyCount() > 0 || StagedFiles.areNeededBy(spec)) {
-            return Optional.of("ILLEGAL_STATE: notify, upload or inputs: set");
-        }
-        if (spec.getRegionsCount() > 0) {
-            return Optional.of("ILLEGAL_STATE: regions: set");
-        }
-        if (spec.hasNetwork()) {
-            return Optional.of("ILLEGAL_STATE: network: set");
-        }
-        if (spec.getGroupsList().stream()
-                .map(TaskGroup::getResources)
-                .anyMatch(own -> own.hasPower() || own.getPooledMemoryBytes() + own.getPooledStorageBytes() > 0)) {
-            return Optional.of("ILLEGAL_STATE: resources: power or a pooled amount");
-        }
-        if (spec.getGroupsList().stream()
-                .map(TaskGroup::getResources)
-                .anyMatch(own -> own.getExpansionMemoryBytes() > 0 || Capabilities.areRequired(own))) {
-            return Optional.of("ILLEGAL_STATE: resources: expansionMemory or capabilities");
-        }
-        return spec.getGroupsList().stream()
-                .filter(TaskSizes::wantsAuto)
-                .findFirst()
-                .map(group -> "ILLEGAL_STATE: resources: auto");
     }
 
     /** Prints the result of a dry run, by default as a job file, and on standard error when the jobs would start. */

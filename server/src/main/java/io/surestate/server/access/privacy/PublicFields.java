@@ -1,60 +1,29 @@
 package io.surestate.server.access.privacy;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.surestate.api.field.DeclaredField;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobField;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
-import io.surestate.api.v1.TaskGroup;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** The parts of jobs and services that others may see: what they ask for and how far they are. A field that is added to a spec is private until it is listed here. Pure. */
+/**
+ * Keeps the parts of jobs and services that others may see: what they ask for and how far they are. A field of a spec
+ * is private unless it declares {@code visible_to: EVERYONE}. Pure.
+ */
 final class PublicFields {
-    private static final List<FieldDescriptor> OF_SPEC = fields(
-            JobSpec.getDescriptor(),
-            "type",
-            "priority",
-            "scheduler",
-            "retry",
-            "on_lease_end",
-            "topology",
-            "movable",
-            "labels",
-            "time_limit_millis",
-            "min_time_limit_millis",
-            "not_before_millis",
-            "deadline_millis",
-            "dependencies",
-            "array",
-            "held",
-            "trusted",
-            "pools",
-            "regions",
-            "job_class",
-            "qos");
-    private static final List<FieldDescriptor> OF_GROUP = fields(
-            TaskGroup.getDescriptor(),
-            "name",
-            "count",
-            "resources",
-            "topology",
-            "min_count",
-            "target_count",
-            "spares",
-            "device_sharing",
-            "node_selector",
-            "exclusive",
-            "leader",
-            "all_devices",
-            "sizing",
-            "pools");
-    /** Those that squeue shows. */
+    private static final List<Shown> OF_SPEC = shown(DeclaredField.ofSpec());
+
+    /** Annotations are private, apart from those that squeue shows. */
     private static final Set<String> ANNOTATIONS = Set.of("slurm/job-name", "slurm/ntasks", "slurm/user");
+
+    /** Names a public field. If some of its parts are private, it lists the others. */
+    private record Shown(DeclaredField field, Optional<List<Shown>> parts) {}
 
     private PublicFields() {}
 
@@ -86,7 +55,7 @@ final class PublicFields {
 
     private static JobSpec of(JobSpec spec) {
         JobSpec.Builder shown = copy(spec, OF_SPEC, JobSpec.newBuilder());
-        spec.getGroupsList().forEach(group -> shown.addGroups(copy(group, OF_GROUP, TaskGroup.newBuilder())));
+
         spec.getAnnotationsList().stream()
                 .filter(note -> ANNOTATIONS.contains(note.getKey()))
                 .forEach(shown::addAnnotations);
@@ -94,18 +63,36 @@ final class PublicFields {
     }
 
     /** A list has thousands of jobs, so only the public fields are looked at, which are resolved once. */
-    private static <B extends Message.Builder> B copy(Message from, List<FieldDescriptor> fields, B to) {
-        for (FieldDescriptor field : fields) {
-            if (field.isRepeated() ? from.getRepeatedFieldCount(field) > 0 : from.hasField(field)) {
-                to.setField(field, from.getField(field));
+    private static <B extends Message.Builder> B copy(Message from, List<Shown> fields, B to) {
+        for (Shown shown : fields) {
+            FieldDescriptor field = shown.field().descriptor();
+            for (Object whole : shown.field().valuesIn(from)) {
+                Object value = shown.parts().isPresent() && whole instanceof Message message
+                        ? copy(message, shown.parts().get(), message.newBuilderForType())
+                                .build()
+                        : whole;
+                if (field.isRepeated()) {
+                    to.addRepeatedField(field, value);
+                } else {
+                    to.setField(field, value);
+                }
             }
         }
         return to;
     }
 
-    private static List<FieldDescriptor> fields(Descriptor type, String... names) {
-        return Stream.of(names)
-                .map(name -> Objects.requireNonNull(type.findFieldByName(name), name))
+    private static List<Shown> shown(List<DeclaredField> fields) {
+        return fields.stream()
+                .filter(PublicFields::isPublic)
+                .map(field -> new Shown(
+                        field,
+                        field.withParts().allMatch(PublicFields::isPublic)
+                                ? Optional.empty()
+                                : Optional.of(shown(field.parts()))))
                 .toList();
+    }
+
+    private static boolean isPublic(DeclaredField field) {
+        return field.declaration().getVisibleTo() == JobField.Audience.EVERYONE;
     }
 }

@@ -1,24 +1,19 @@
 package io.surestate.server.subsystem.job;
 
-import io.surestate.api.AgentFeatures;
-import io.surestate.api.Capabilities;
 import io.surestate.api.Dependency;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
-import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
-import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobArray;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.NotifyOn;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.sizing.AutoSizer;
 import io.surestate.server.api.Problems;
@@ -137,8 +132,9 @@ final class BatchAdmission {
     static Optional<Refused> refusal(StateView view, Job job) {
         JobSpec spec = job.getSpec();
         ClusterMeta meta = view.state().meta();
-        if (meta.getFeatureLevel() < levelFor(spec)) {
-            return Problems.belowLevel(view, levelFor(spec));
+        int level = JobLevels.neededBy(spec);
+        if (level > Math.max(FeatureLevels.FIRST, meta.getFeatureLevel())) {
+            return Problems.belowLevel(view, level);
         }
         if (spec.getTimeLimitMillis() != 0 && spec.getMinTimeLimitMillis() > spec.getTimeLimitMillis()) {
             return Optional.of(Problems.invalid("minTimeLimit: " + Ranges.describe(spec.getMinTimeLimitMillis())
@@ -166,101 +162,5 @@ final class BatchAdmission {
     static boolean usesFabricPool(TaskGroup group) {
         return group.getResources().getPooledMemoryBytes() > 0
                 || group.getResources().getPooledStorageBytes() > 0;
-    }
-
-    /** 0 = any. */
-    static int levelFor(JobSpec spec) {
-        if (spec.getNoRequeue()) {
-            return FeatureLevels.NO_REQUEUE;
-        }
-        if (spec.getCheckpoint().getRollBackAfter() != 0) {
-            return FeatureLevels.ROLLBACKS;
-        }
-        if (spec.getNotifyList().stream().anyMatch(call -> call.getEventsList().contains(NotifyOn.NOTIFY_ON_IDLE))) {
-            return FeatureLevels.IDLE_NOTIFICATIONS;
-        }
-        if (spec.hasSavesState() || !spec.getStall().getPattern().isEmpty()) {
-            return FeatureLevels.SAVED_STATE;
-        }
-        if (spec.getMinTimeLimitMillis() != 0) {
-            return FeatureLevels.MIN_TIME_LIMIT;
-        }
-        Dependencies dependencies = spec.getDependencies();
-        if (dependencies.getAny()
-                || dependencies.getKeepPending()
-                || dependencies.getAfterList().stream().anyMatch(entry -> entry.contains("+"))) {
-            return FeatureLevels.DEPENDENCY_OPTIONS;
-        }
-        if (spec.hasStall()
-                || spec.getNotifyList().stream()
-                        .anyMatch(call -> call.getEventsList().contains(NotifyOn.NOTIFY_ON_STALL))) {
-            return FeatureLevels.STALLS;
-        }
-        if (spec.getGroupsList().stream()
-                .map(TaskGroup::getTopology)
-                .anyMatch(topology ->
-                        topology.getSliceTasks() > 0 && !topology.getSpread().isEmpty())) {
-            return FeatureLevels.SLICES_OF_NODES;
-        }
-        if (spec.getPortsCount() > 0) {
-            return FeatureLevels.NAMED_PORTS;
-        }
-        if (spec.getRegionsCount() > 0) {
-            return FeatureLevels.REGIONS;
-        }
-        if (spec.getNotifyCount() > 0 || StagedFiles.areNeededBy(spec)) {
-            return FeatureLevels.STAGING_AND_WEBHOOKS;
-        }
-        if (spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {
-            return FeatureLevels.NODE_POOLS;
-        }
-        if (spec.getTrusted()) {
-            return FeatureLevels.ATTESTATION;
-        }
-        if (spec.hasNetwork()) {
-            return FeatureLevels.NETWORK_SEGMENTS;
-        }
-        if (spec.hasClassification()) {
-            return FeatureLevels.JOB_TYPES;
-        }
-        if (spec.getGroupsList().stream().anyMatch(TaskSizes::wantsAuto)) {
-            return FeatureLevels.AUTO_SIZE;
-        }
-        if (spec.getGroupsList().stream()
-                .anyMatch(group -> usesFabricPool(group) || group.getResources().hasPower())) {
-            return FeatureLevels.DOMAIN_AMOUNTS;
-        }
-        if (spec.getGroupsList().stream().anyMatch(group -> group.getResources().getExpansionMemoryBytes() > 0)) {
-            return FeatureLevels.EXPANSION_MEMORY;
-        }
-        if (spec.getGroupsList().stream().anyMatch(group -> Capabilities.areRequired(group.getResources()))) {
-            return FeatureLevels.DEVICE_CAPABILITIES;
-        }
-        if (spec.getStopGraceMillis() != 0) {
-            return FeatureLevels.STOP_GRACE;
-        }
-        if (spec.getGroupsList().stream().anyMatch(group -> group.getSecretsCount() > 0)) {
-            return FeatureLevels.SECRETS;
-        }
-        if (spec.getGroupsList().stream()
-                .anyMatch(group -> AgentFeatures.usedBy(spec, group).isPresent())) {
-            return FeatureLevels.REGISTRY_IMAGES;
-        }
-        if (spec.getGroupsList().stream().anyMatch(TaskGroup::getAllDevices)) {
-            return FeatureLevels.ALL_DEVICES;
-        }
-        return hasBatchFields(spec) ? FeatureLevels.BATCH_JOBS : 0;
-    }
-
-    private static boolean hasBatchFields(JobSpec spec) {
-        return spec.getTimeLimitMillis() != 0
-                || spec.getNotBeforeMillis() != 0
-                || spec.getDeadlineMillis() != 0
-                || spec.hasDependencies()
-                || spec.hasArray()
-                || spec.getHeld()
-                || spec.getGroupsList().stream()
-                        .anyMatch(
-                                group -> group.getExclusive() || group.getLeader() || group.getNodeSelectorCount() > 0);
     }
 }

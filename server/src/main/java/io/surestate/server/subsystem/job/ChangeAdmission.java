@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.Names;
 import io.surestate.api.Signals;
+import io.surestate.api.field.NeededLevel;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequeueJobRequest;
@@ -142,7 +143,11 @@ final class ChangeAdmission {
     /** Checked before the proposal, since an older server does not know the command. */
     static Optional<Refused> belowLevel(StateView view, Envelope.Builder command) {
         if (command.getAmendJob().hasChanges()) {
-            return Problems.belowLevel(view, FeatureLevels.ELEMENT_CHANGES);
+            return Problems.belowLevel(
+                    view,
+                    Math.max(
+                            FeatureLevels.ELEMENT_CHANGES,
+                            NeededLevel.ofPatch(command.getAmendJob().getChanges())));
         }
         if (command.getRequeueJob().hasFromStep()) {
             return Problems.belowLevel(view, FeatureLevels.ROLLBACKS);

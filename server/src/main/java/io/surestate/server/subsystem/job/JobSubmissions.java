@@ -5,7 +5,6 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobLogin;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Role;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.jobclass.ClassRefusal;
@@ -82,10 +81,5 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
     public Optional<Refused> cannotRun(ClusterState state, Job job, boolean allowFuture) {
         return SecretAdmission.refusal(state, job)
                 .or(() -> allowFuture ? Optional.empty() : feasibility.refusal(state, job));
-    }
-
-    /** The feature level that the job's fields need; 0 = any. */
-    public static int levelFor(JobSpec spec) {
-        return BatchAdmission.levelFor(spec);
     }
 }

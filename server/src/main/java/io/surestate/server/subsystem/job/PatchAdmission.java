@@ -1,12 +1,15 @@
 package io.surestate.server.subsystem.job;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.surestate.api.Dependency;
 import io.surestate.api.JobClasses;
+import io.surestate.api.field.DeclaredField;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobField;
 import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Role;
@@ -50,11 +53,8 @@ final class PatchAdmission {
     static void complete(StateView view, Job job, AmendJob.Builder command, boolean unreviewed) {
         JobPatch.Builder changes = command.getChangesBuilder().clearClassChoices();
         Job.Builder draft = job.toBuilder();
-        JobSpec.Builder spec = draft.getSpecBuilder()
-                .setNotBeforeMillis(changes.getNotBeforeMillis())
-                .setDeadlineMillis(changes.getDeadlineMillis())
-                .setMinTimeLimitMillis(changes.getMinTimeLimitMillis())
-                .setDependencies(changes.getDependencies());
+        JobSpec.Builder spec = draft.getSpecBuilder();
+        replaceStartConditions(spec, changes.build());
         if (command.hasTimeLimitMillis()) {
             spec.setTimeLimitMillis(command.getTimeLimitMillis());
         }
@@ -64,7 +64,7 @@ final class PatchAdmission {
         }
         if (changes.hasJobClass() || changes.hasQos()) {
             spec.setJobClass(changes.hasJobClass() ? changes.getJobClass() : JobClasses.named(job.getSpec()))
-                    .setQos(changes.hasQos() ? changes.getQos() : spec.getQos());
+                    .setQos(changes.hasQos() ? changes.getQos() : job.getSpec().getQos());
             JobSpec classed = withClasses(view.state(), draft.build(), unreviewed);
             changes.setJobClass(classed.getJobClass())
                     .setQos(classed.getQos())
@@ -72,6 +72,15 @@ final class PatchAdmission {
             if (classed.getTimeLimitMillis() != spec.getTimeLimitMillis()) {
                 command.setTimeLimitMillis(classed.getTimeLimitMillis());
             }
+        }
+    }
+
+    /** A field that the patch leaves out is cleared, so that only new values are validated. */
+    private static void replaceStartConditions(JobSpec.Builder spec, JobPatch patch) {
+        for (FieldDescriptor field : JobPatch.getDescriptor().getFields()) {
+            DeclaredField.replacedBy(field)
+                    .filter(own -> own.declaration().getUpdate() == JobField.Update.WHILE_PENDING)
+                    .ifPresent(own -> spec.setField(own.descriptor(), patch.getField(field)));
         }
     }
 

@@ -12,7 +12,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RouteJob;
 import io.surestate.scheduler.region.RegionScores;
 import io.surestate.server.error.Refused;
-import io.surestate.server.subsystem.job.JobSubmissions;
+import io.surestate.server.subsystem.job.JobLevels;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.region.RouteJobHandler;
 import io.surestate.statemachine.state.ClusterState;
@@ -196,7 +196,7 @@ final class Router {
 
     /** A region that states no feature level accepts jobs without the fields that it does not know. */
     static EstimateJobResponse checkLevel(JobSpec job, EstimateJobResponse answer) {
-        int needed = JobSubmissions.levelFor(job);
+        int needed = JobLevels.neededBy(job);
         return answer.getRefusal().isEmpty() && needed > Math.max(FeatureLevels.REGIONS, answer.getFeatureLevel())
                 ? refusal("is below feature level " + needed + ", which the job needs")
                 : answer;

@@ -2,8 +2,11 @@ package io.surestate.server.subsystem.job.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.surestate.api.field.DeclaredField;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobField;
 import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.log.v1.AmendJob;
@@ -75,6 +78,26 @@ class ElementChangesTest {
         assertThat(cluster.running()).containsExactly(runs.isEmpty() ? "a_0" : runs);
         cluster.succeed(cluster.running().get(0));
         assertThat(cluster.running()).containsExactly(runs.isEmpty() ? "a_1" : "a_0");
+    }
+
+    @Test
+    void aRunningJobRefusesTheFieldsThatAreDeclaredForPendingJobs() {
+        cluster.submit("runs", spec -> {});
+        for (FieldDescriptor field : JobPatch.getDescriptor().getFields()) {
+            JobPatch.Builder changes = JobPatch.newBuilder()
+                    .setField(field, JobPatch.getDefaultInstance().getField(field));
+            if (changes.hasQos()) {
+                // The leader always proposes both classes.
+                changes.setJobClass("");
+            }
+            boolean declared = DeclaredField.replacedBy(field)
+                    .filter(own -> own.declaration().getUpdate() == JobField.Update.WHILE_PENDING)
+                    .isPresent();
+
+            assertThat(patch("runs", changes).contains("a pending job"))
+                    .as(field.getName())
+                    .isEqualTo(declared);
+        }
     }
 
     @Test

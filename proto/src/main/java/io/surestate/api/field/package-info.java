@@ -1,0 +1,5 @@
+/** These classes read what each field of a job declares in its option {@code job_field}. */
+@NullMarked
+package io.surestate.api.field;
+
+import org.jspecify.annotations.NullMarked;
