@@ -75,7 +75,28 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One server, as the list of its subsystems. {@link #start} returns once it listens; {@link #close} stops everything. */
+/**
+ * Builds and runs one server. This is the place to see what a server consists of: {@code ReplicationAssembly} has the
+ * log and the state, the constructor lists the subsystems that work on them, and {@code TransportAssembly} opens the
+ * ports to those subsystems. A new capability is one more entry in that list.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>A server locks its data directory before it opens the log, and does not start if its state was found to differ
+ *       from that of the other servers.
+ *   <li>Subsystems start in the order of the list, before the ports open, and are closed in reverse order. Every server
+ *       has all of them, but their controllers run only while it leads.
+ *   <li>A subsystem reads immutable views of the state, and changes the state only by proposing a command.
+ * </ul>
+ *
+ * <p>A submitted job reaches {@code JobSubsystem} after the transport has authenticated its caller. A follower forwards
+ * it to the leader. There the job is validated, and every subsystem may complete or refuse it. {@code Mutations} then
+ * adds the request's key and hands the command to {@code GroupCommit}. The caller gets its answer once the leader has
+ * applied the entry.
+ *
+ * <p>{@link #start} returns once the server listens, and {@link #close} stops everything.
+ */
 public final class ServerAssembly implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerAssembly.class);
     private static final long STATUS_MILLIS = 1_000;

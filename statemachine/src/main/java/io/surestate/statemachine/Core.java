@@ -23,8 +23,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The deterministic state transition function: state and command in, outcome and changes out. Stateless; thread-safe if
- * its listener is.
+ * Decides what a log entry does. It takes a state and an entry, and returns the next state, the changes that lead to
+ * it, and one outcome for each command. Every server computes this by itself, and again when it replays its log.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>The result depends only on the state and the entry. Handlers read no clock, file or random number: the time
+ *       comes from the entry, and new ids from its index.
+ *   <li>Every version gets the same result at the same feature level, down to the wording of a message. New behavior
+ *       therefore needs a new level in {@code FeatureLevels}.
+ *   <li>A request that is repeated while its id is remembered takes effect once.
+ *   <li>A handler that throws changes nothing. Its command is rejected, and the other commands of the entry go on.
+ * </ul>
+ *
+ * <p>A command is first rejected if it was meant for the term of another leader, or answered from the stored outcome if
+ * its request is known. Otherwise {@code StandardHandlers} picks its handler, which records changes in a {@code
+ * StateTransaction}. What follows from those changes is derived in the same transaction, such as the start of a gang
+ * that waited for the freed resources. Last, the outcome is stored under the request's key.
+ *
+ * <p>This class has no state, and is thread-safe if its listener is.
  */
 public final class Core {
     /** The result of one entry: the next state, one outcome per command, and all changes in order. */

@@ -27,8 +27,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the node's tasks with the desired state: starts, stops and forgets them, and reports as lost those that
- * started but are unknown here. Agent thread only.
+ * Makes the tasks of a node match the desired state that the leader has sent. It compares whole states instead of
+ * obeying single orders, so a lost or repeated message does no harm.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>A task starts only while the node's lease is valid, its allocation is bound, and the watchdog is ready for it.
+ *   <li>A task that the ledger has as started is never started again. If this node does not know it, it is reported as
+ *       lost.
+ *   <li>Two attempts of one task never run here at the same time, and an allocation with an outdated epoch does not
+ *       start.
+ *   <li>A task that the ledger has dropped is stopped, and no other task gets its cores or devices until it has ended.
+ * </ul>
+ *
+ * <p>When a new allocation appears, {@link #reconcile} checks these rules and hands the task to {@code TaskRunner}. The
+ * runner prepares its stages, such as the image and the prolog, over several rounds, and then launches it. The lease is
+ * checked in each of those rounds. {@link #reports} gives the task's state to the servers, whose ledger frees the
+ * allocation at the final one. When the desired state no longer lists the ended task, it is forgotten.
+ *
+ * <p>Only the agent thread uses this class.
  */
 final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);

@@ -46,9 +46,28 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * This is the built-in scheduler of a cluster. It completes gangs that restart in place, runs a {@link JobQueue} over its nodes, then
- * preempts, then grows running gangs. The caller shows it each new state and each changed job, commits the plans and reports their
- * results. Times are cluster time. Not thread-safe, except {@link #waits} and {@link #predict}.
+ * Decides which jobs start, where, and which must stop for them. This is the built-in scheduler. On the leader {@code
+ * SchedulingLoop} drives it, and estimates and replays drive it in virtual time.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>It only proposes. The ledger checks its plans as it checks those of any scheduler, so an outdated plan is
+ *       refused and never allocates a resource twice.
+ *   <li>Nothing in it is replicated. A new leader builds a new queue from the state and the history, and a change of
+ *       policy needs no feature level.
+ *   <li>It has no clock and no thread. The same calls and the same random numbers give the same plans.
+ *   <li>At most one plan is under way: its result reaches {@link #planned} before the next one is made.
+ * </ul>
+ *
+ * <p>The caller shows it each new state with {@link #follow}, and each changed job with {@link #update}, which queues a
+ * job that may start. {@link #plan} first completes the gangs that restart in place. Then a {@code SchedulingPass}
+ * tries the queued jobs in order. The first job that is blocked can get the backfill reservation, and later ones then
+ * start only if they are not expected to delay it. If nothing starts, {@code Preemptor} looks for victims, and then
+ * {@code Growth} adds tasks to elastic gangs. The caller commits the plan. A job that the ledger refused backs off and
+ * is queued again. {@link #nextPlanMillis} says when there is work although nothing has changed.
+ *
+ * <p>Times are cluster time. This class is not thread-safe, except for {@link #predict} and the methods that say so.
  */
 public final class ClusterQueue {
     /**

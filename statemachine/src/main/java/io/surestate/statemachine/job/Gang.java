@@ -17,9 +17,24 @@ import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
 
 /**
- * Takes the {@link JobTransition}s that follow from what happens to a gang's tasks. The first task failure ends the attempt
- * and stops the other tasks; once all have ended, the job is retried or finishes.
- * An elastic gang above its minimum only loses the failed task.
+ * Decides what happens to a job when its tasks start, end or must stop. The tasks of a job form a gang, which starts
+ * together and fails together. This class runs during apply.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>A job's state changes only by a {@code JobTransition}.
+ *   <li>The first failure ends the attempt and stops the other tasks. Only an elastic gang above its minimum can go on
+ *       without a task.
+ *   <li>The next attempt begins only after every task of the last one has ended.
+ *   <li>A task that is asked to stop keeps its resources until its end is certain, even if its job is removed by force.
+ *   <li>A checkpoint step is committed only when the whole gang has it.
+ * </ul>
+ *
+ * <p>When an agent reports a failed task, {@code TaskReports} records its end and calls this class. {@code
+ * FailedAttempts} counts the failure, decides whether the job is retried, and stops the other tasks. Their agents
+ * report those ends in later entries. After the reports of each command, {@link #settle} looks at the whole gang. Once
+ * no task is left, {@code GangEnd} finishes the job, or prepares its next attempt with a backoff.
  */
 public final class Gang {
     private final GangEnd end = new GangEnd();

@@ -12,7 +12,27 @@ import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.decision.StateTransaction;
 import java.util.Optional;
 
-/** Commits a plan gang by gang, each seeing the allocations of those before it. Ignores soft constraints. */
+/**
+ * Turns a scheduler's plan into allocations. Plans of the built-in scheduler and of external ones take this same path
+ * during apply. Schedulers therefore need no lock: each plans on the state that it has seen, and the order of the log
+ * decides who gets a resource that two of them chose.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>A gang is committed whole, with its evictions, or leaves no trace.
+ *   <li>Each gang is checked against the present state, which includes the gangs before it in the plan.
+ *   <li>With {@code PLAN_MODE_PER_GROUP}, the gangs without a conflict are committed. Otherwise one conflict discards
+ *       the whole plan.
+ *   <li>Only hard constraints are checked. Whether a placement is a good one is left to the scheduler.
+ * </ul>
+ *
+ * <p>A handler first asks {@link #refusal} whether the plan is too large. {@link #commit} then runs a {@code
+ * GangCommit} for each gang, in a branch of the transaction: {@code Evictor} stops its victims, {@code GangCheck} looks
+ * for conflicts, and {@code AllocationWriter} writes its allocations. A gang that needs what its victims still hold is
+ * nominated, and starts when they have ended. {@code ConflictAdvice} adds to each conflict the revision that the
+ * scheduler should see before it tries again.
+ */
 final class PlanCommit {
     private PlanCommit() {}
 

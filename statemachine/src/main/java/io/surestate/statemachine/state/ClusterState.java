@@ -27,7 +27,28 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Holds the live cluster state at one revision. Immutable. */
+/**
+ * Holds the live state of a cluster at one revision, which is the index of the last applied log entry. That is its jobs
+ * with their tasks, its nodes with their allocations, the holds, the configured objects and the outcomes of recent
+ * requests. Finished jobs are history, which {@code StateView} reads from the store.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>A state is immutable, so any thread may read it without a lock. The next state shares all that did not change.
+ *   <li>Entities change only through a {@code Change}. Stored rows, the digest and watch events derive from the same
+ *       changes.
+ *   <li>No core, byte or device is allocated twice. {@code NodeEntry} asserts that for each allocation, and {@code
+ *       Conservation} recounts the touched nodes after each entry.
+ *   <li>Indexes and sums, such as {@link #pending} and {@link #quotas}, are derived. {@code StateLoader} rebuilds them
+ *       from the stored entities.
+ * </ul>
+ *
+ * <p>When a job is placed, its handler reads the free amounts of each {@link #node}, and puts allocations, tasks and
+ * the job into a transaction. Each put is one call of {@link #apply(Change)}, in which {@code StateChange} updates the
+ * table and its indexes. A refused placement is undone by dropping those states. Otherwise the last of them is
+ * published, and readers see the whole gang at once.
+ */
 public final class ClusterState {
     private static final ClusterState EMPTY = new ClusterState(
             0,

@@ -24,9 +24,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies committed entries in groups: decide and apply each, one write batch, set the clock, publish the view, notify the listeners,
- * complete the futures, in that order.
- * One thread calls {@link #drain} or {@link #awaitWork}; the log's thread calls the rest. The engine is only touched under the lock.
+ * Turns committed log entries into the state that the rest of a server reads. It runs on followers as on the leader,
+ * and is the only way by which that state changes.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>Entries are applied in the order of the log. Listeners do not get an entry whose effect came with a snapshot.
+ *   <li>A state is published before any listener or caller learns of its entries. So whoever reacts to a change reads a
+ *       state that contains it.
+ *   <li>The entries that wait are bounded by size. When apply falls behind, the log's thread waits.
+ *   <li>A failure of the engine stops the server, because its state could otherwise differ from that of the others.
+ * </ul>
+ *
+ * <p>Raft passes an entry to {@link #committed}, which queues it. The apply thread takes a group of entries. {@code
+ * StateEngine} lets {@code Core} decide each one, checks that no resource is allocated twice, and writes the group to
+ * the store in one batch. This class then sets the cluster clock, publishes the view, notifies the listeners and
+ * completes the futures, in that order.
+ *
+ * <p>One thread calls {@link #drain} or {@link #awaitWork}. The engine is changed only under the lock, which snapshots
+ * take too.
  */
 public final class ApplyLoop implements LogConsumer {
     private static final int GROUP_ENTRIES_MAX = 64;

@@ -25,9 +25,26 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Groups commands that arrive together into one log entry, because an entry costs far more than a command. Commands wait
- * until they are as many as those in flight, or fill an entry. So an idle server adds no delay, and load makes entries
- * larger instead of more. Thread-safe.
+ * Puts commands into the replicated log. Commands that arrive together share one entry, because an entry costs far more
+ * than a command: it needs a round trip to a quorum and a forced write on each server.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>Commands wait only until they are as many as those in flight, or fill an entry. So an idle server adds no
+ *       delay, and load makes entries larger instead of more.
+ *   <li>The number and size of pending commands are bounded, and each principal has a share of the bound. Commands that
+ *       free resources, such as agents' reports, are never refused for it.
+ *   <li>An entry carries the leader's time and the cluster's feature level, so that apply needs no clock.
+ *   <li>A failure says whether the command may have taken effect. The client can then repeat it under the same request
+ *       id.
+ * </ul>
+ *
+ * <p>{@link #submit} queues a command and returns a future. When an entry is due, the thread that notices takes the
+ * waiting commands and proposes them. Raft replicates the entry, and {@code ApplyLoop} applies it and returns one
+ * outcome for each command. That makes room for the next entry, and completes the futures.
+ *
+ * <p>This class is thread-safe, and has no thread of its own.
  */
 public final class GroupCommit {
     private static final int ENTRIES_IN_FLIGHT_MAX = 4;

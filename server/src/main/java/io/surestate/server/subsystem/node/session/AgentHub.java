@@ -43,9 +43,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages agent sessions on the leader: registers nodes, renews leases, passes reports into the log and sends each
- * agent its desired state. Everything happens on the leader loop. A lease is renewed only after a read-index round that
- * began after the heartbeat arrived, so that a leader that lost its quorum renews nothing.
+ * Manages the sessions of agents on the leader. It registers nodes, renews their leases, passes their reports into the
+ * log, and sends each agent its desired state.
+ *
+ * <p>These rules always hold:
+ *
+ * <ul>
+ *   <li>A node has one session. A second agent of the same name is refused while the first is alive.
+ *   <li>A lease is renewed only after a read-index round that began after the heartbeat arrived, so a leader that has
+ *       lost its quorum renews nothing.
+ *   <li>No lease is renewed once a suspicion of the node is proposed, until the log has cleared it. So the servers know
+ *       by when the node's last lease has expired.
+ *   <li>The heartbeats of a healthy node cause no log entry. Sessions are not replicated, and agents register again
+ *       with each new leader.
+ * </ul>
+ *
+ * <p>A stream begins with {@link #hello}, which proposes the node's registration. Once that is applied, the agent gets
+ * its epoch and its tasks. Each {@link #heartbeat} waits for the next read-index round, and is answered with a lease. A
+ * {@link #report} becomes a log command, and is acknowledged only after it was applied. A closed stream proves nothing:
+ * {@code FailureDetector} goes by missed heartbeats alone.
+ *
+ * <p>Everything here happens on the leader loop.
  */
 public final class AgentHub implements Controller {
     private static final long NANOS_PER_MILLI = 1_000_000;
