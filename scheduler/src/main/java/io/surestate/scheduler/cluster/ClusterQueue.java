@@ -90,8 +90,6 @@ public final class ClusterQueue {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final RunningEnds ends = new RunningEnds();
-    /** Holds the uids of the running jobs that have no time limit. */
-    private final Set<String> unlimited = new TreeSet<>();
 
     private final Timers delayed = new Timers();
     private final PlanBackoff backoff = new PlanBackoff();
@@ -232,32 +230,13 @@ public final class ClusterQueue {
                 delayed.set(uid, notBefore);
             }
         }
-        followTimeLimit(uid, status);
-        preallocator.update(job);
-        if (status.getFinishedMillis() != 0) {
-            finished(job);
-        }
-    }
-
-    private void followTimeLimit(String uid, JobStatus status) {
-        boolean running = status.getPhase() == JobPhase.JOB_PHASE_RUNNING;
-        long expires = status.getExpiresMillis();
-        long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
-        long before = unlimited.remove(uid) ? 0 : ends.expires(uid).orElse(expires);
-        if (running && expires != before) {
+        if (ends.follow(uid, status)) {
             // Reservations, and what did not fit behind them, were computed from the old end.
             tracker.released();
         }
-        if (running && expires != 0) {
-            ends.set(uid, expires, predicted);
-        } else if (JobGates.isStopping(status.getPhase())) {
-            // A stopping job keeps its limit, or the job that waits for its nodes could lose its reservation.
-            ends.expires(uid).ifPresent(kept -> ends.set(uid, kept, predicted));
-        } else {
-            ends.clear(uid);
-            if (running) {
-                unlimited.add(uid);
-            }
+        preallocator.update(job);
+        if (status.getFinishedMillis() != 0) {
+            finished(job);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.surestate.scheduler.cluster.backfill;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner.End;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
@@ -20,6 +23,9 @@ import java.util.stream.Stream;
  * reservation then costs time only for the ends that it waits for. Not thread-safe.
  */
 public final class RunningEnds {
+    /** Holds the uids of the running jobs that have no time limit. */
+    private final Set<String> unlimited = new TreeSet<>();
+
     private static final Comparator<Running> BY_LIMIT =
             Comparator.comparingLong(Running::expires).thenComparing(Running::uid);
     private static final Comparator<Expected> BY_TIME =
@@ -52,7 +58,7 @@ public final class RunningEnds {
 
     private record Expected(long time, Running job) {}
 
-    public void set(String uid, long expires, long predicted) {
+    void set(String uid, long expires, long predicted) {
         Running job = new Running(uid, expires, predicted);
         if (!job.equals(byUid.get(uid))) {
             clear(uid);
@@ -62,7 +68,7 @@ public final class RunningEnds {
         }
     }
 
-    public void clear(String uid) {
+    void clear(String uid) {
         Running job = byUid.remove(uid);
         if (job != null) {
             held.remove(uid);
@@ -145,5 +151,25 @@ public final class RunningEnds {
     private Expected expected(Running job) {
         long limit = job.expires() + wallOffset;
         return new Expected(job.predicted() > now ? Math.min(job.predicted(), limit) : limit, job);
+    }
+
+    /** Takes a job's latest status, and returns whether the end of a running job has changed. */
+    public boolean follow(String uid, JobStatus status) {
+        boolean running = status.getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        long expires = status.getExpiresMillis();
+        long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
+        long before = unlimited.remove(uid) ? 0 : expires(uid).orElse(expires);
+        if (running && expires != 0) {
+            set(uid, expires, predicted);
+        } else if (JobGates.isStopping(status.getPhase())) {
+            // A stopping job keeps its limit, or the job that waits for its nodes could lose its reservation.
+            expires(uid).ifPresent(kept -> set(uid, kept, predicted));
+        } else {
+            clear(uid);
+            if (running) {
+                unlimited.add(uid);
+            }
+        }
+        return running && expires != before;
     }
 }
