@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every command that the README shows works as it stands there. The quickstart has a test of its own; the test command is running. */
@@ -15,6 +16,8 @@ class ReadmeIT {
     private static final long PATIENCE_SECONDS = CommandHost.SOON.toSeconds();
 
     @Test
+    @Tag("packaging")
+    @Tag("smoke")
     void everyCommandOfTheReadmeWorks() throws InterruptedException {
         List<String> commands = Document.of("README.md").commands('$');
         assertThat(commands).startsWith("./ssctl quickstart", "mvn verify", DEV);

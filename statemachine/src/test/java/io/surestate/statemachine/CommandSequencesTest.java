@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.statistics.Statistics;
@@ -45,6 +46,8 @@ class CommandSequencesTest {
     }
 
     @Property(tries = 25, shrinking = ShrinkingMode.BOUNDED)
+    @Tag("simulation")
+    @Tag("smoke")
     void replicasAgreeOnDisk(@ForAll @Size(60) List<@IntRange(max = NUMBERS) Integer> numbers) throws IOException {
         check(numbers, RocksStateStore::open, 25);
     }

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,8 @@ class FailingNodesTest {
 
     @ParameterizedTest
     @CsvSource({"0.9, 8000", "0.5, 20000", "0.25, 70000"})
+    @Tag("scheduling")
+    @Tag("smoke")
     void findsNineOfTenPlantedNodes(double chance, int count) {
         int found = 0;
         int blamed = 0;

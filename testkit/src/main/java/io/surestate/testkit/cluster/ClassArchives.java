@@ -2,10 +2,13 @@ package io.surestate.testkit.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.api.Tokens;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.server.ServerMain;
 import io.surestate.server.TrainingMain;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.replication.disk.Directories;
+import io.surestate.tls.TlsFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,13 +21,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Archives of what virtual machines found out about the classes of servers and agents, which halve what each start costs. Made by a small
+ * Archives of what virtual machines found out about the classes of servers, agents and ssctl, which halve what each start costs. Made by a small
  * cluster before the first other one, and only where the programs lie in jars, as the virtual machine wants it. Thread-safe.
  */
 final class ClassArchives {
+    static final String SSCTL = "io.surestate.cli.SsctlMain";
+
     private static final Duration SOON = Duration.ofMinutes(10);
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final List<String> JARS = Arrays.stream(CLASS_PATH.split(File.pathSeparator, -1))
@@ -43,7 +49,7 @@ final class ClassArchives {
         }
         Path directory = archives == null ? make() : archives;
         Path archive = directory.resolve(mainClass + ".jsa");
-        List<String> arguments = new ArrayList<>(List.of("-cp", String.join(File.pathSeparator, JARS)));
+        List<String> arguments = new ArrayList<>(List.of("-cp", jars()));
         if (making) {
             arguments.add("-XX:ArchiveClassesAtExit=" + archive);
         } else if (Files.exists(archive)) {
@@ -52,6 +58,17 @@ final class ClassArchives {
         arguments.add(
                 making && mainClass.equals(ServerMain.class.getName()) ? TrainingMain.class.getName() : mainClass);
         return arguments;
+    }
+
+    /** Returns the archive of ssctl, which was made with {@link #jars}. */
+    static synchronized Optional<Path> ofSsctl() {
+        return inJars("surestate-cli") && inJars("surestate-server") && inJars("surestate-node-agent")
+                ? Optional.of((archives == null ? make() : archives).resolve(SSCTL + ".jsa"))
+                : Optional.empty();
+    }
+
+    static String jars() {
+        return String.join(File.pathSeparator, JARS);
     }
 
     private static boolean inJars(String module) {
@@ -119,8 +136,10 @@ final class ClassArchives {
     }
 
     /** Until a job has run; programs that are stopped write their archives. */
-    private static void runCluster(Path directory) {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+    private static void runCluster(Path directory) throws IOException {
+        ClusterLayout layout = ClusterLayout.of(directory, 1)
+                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+                .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n", "0", "64Mi");
@@ -128,8 +147,32 @@ final class ClassArchives {
             api.submit(Api.shellJob("first", 1, "true"));
             await().atMost(SOON)
                     .until(() -> api.job("first").getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
+            runSsctl(layout);
             cluster.stopAgent("n");
             cluster.stopServer(0);
         }
+    }
+
+    private static void runSsctl(ClusterLayout layout) throws IOException {
+        TlsFiles files = layout.pki().issue("CN=admin,O=admin", TestPki.valid());
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1"));
+        command.addAll(arguments(SSCTL));
+        command.addAll(List.of(
+                "--server=" + layout.endpoint(0),
+                "--ca=" + files.ca(),
+                "--cert=" + files.cert(),
+                "--key=" + files.key(),
+                "--timeout=2m"));
+        command.addAll(List.of("slurm", "sbatch", "--hold", "--mem=16", "--wrap=true"));
+        // A run that fails only leaves a smaller archive.
+        new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .onExit()
+                .join();
     }
 }

@@ -367,7 +367,12 @@ public final class ProcessCluster implements AutoCloseable {
         command.addAll(List.of(JVM_FLAGS.strip().split(" +", -1)));
         command.addAll(
                 classPaths.containsKey(name)
-                        ? List.of("-cp", classPaths.get(name), mainClass)
+                        ? List.of(
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-BytecodeVerificationRemote",
+                                "-cp",
+                                classPaths.get(name),
+                                mainClass)
                         : ClassArchives.arguments(mainClass));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)

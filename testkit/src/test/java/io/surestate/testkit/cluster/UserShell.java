@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Runs command lines as a user does, in a cluster's directory and with {@code ssctl} from the test's class path. */
 public final class UserShell {
-    private static final long MINUTES_MAX = 15;
+    private static final long MINUTES_MAX = 10;
     private final ClusterLayout layout;
     private final Path bin;
 
@@ -36,10 +36,18 @@ public final class UserShell {
     public UserShell(ClusterLayout layout, String classPath) throws IOException {
         this.layout = layout;
         this.bin = Files.createDirectories(layout.directory().resolve("bin"));
-        script(
-                bin.resolve("ssctl"),
-                "exec '%s' -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=ERROR -cp '%s' io.surestate.cli.SsctlMain \"$@\""
-                        .formatted(Path.of(System.getProperty("java.home"), "bin", "java"), classPath));
+        script(bin.resolve("ssctl"), """
+                run() { exec '%s' -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=96m -Xlog:disable \\
+                  -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dslf4j.internal.verbosity=ERROR "$@"; }
+                # The build's class archive is of no use to other accounts, or to jobs that do not see it.
+                [ ! -O '%s' ] || run -XX:SharedArchiveFile='%2$s' -cp '%s' %s "$@"
+                run -cp '%s' %4$s "$@"
+                """.formatted(
+                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        ClassArchives.ofSsctl().map(Path::toString).orElse(""),
+                        ClassArchives.jars(),
+                        ClassArchives.SSCTL,
+                        classPath));
     }
 
     public static Path script(Path file, String text) throws IOException {

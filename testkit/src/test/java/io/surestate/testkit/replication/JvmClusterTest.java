@@ -76,6 +76,8 @@ class JvmClusterTest {
     }
 
     @Test
+    @Tag("replication")
+    @Tag("smoke")
     void aServerStopsWhateverItsLogStillCommits() throws Exception {
         stopUnderLoad(2);
     }
@@ -119,6 +121,8 @@ class JvmClusterTest {
     }
 
     @Test
+    @Tag("replication")
+    @Tag("smoke")
     void replicasAgreeAfterARestartFromASnapshotAndAfterAnInstall() throws IOException {
         ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(100);
         try (JvmCluster cluster = JvmCluster.start(layout);
@@ -145,6 +149,8 @@ class JvmClusterTest {
     }
 
     @Test
+    @Tag("replication")
+    @Tag("smoke")
     void aLeaderWhoseApplyStallsLetsAnotherLead() throws Exception {
         ClusterLayout layout = ClusterLayout.of(directory, 3);
         CountDownLatch diskAnswers = new CountDownLatch(1);
@@ -192,6 +198,8 @@ class JvmClusterTest {
     }
 
     @Test
+    @Tag("replication")
+    @Tag("smoke")
     void withoutAQuorumRequestsAreRefusedInTimeAndServedAgainLater() {
         ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (JvmCluster cluster = JvmCluster.start(layout);

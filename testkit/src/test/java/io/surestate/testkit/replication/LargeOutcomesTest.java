@@ -15,10 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers keep a large outcome only in their databases. */
+@Tag("replication")
+@Tag("smoke")
 class LargeOutcomesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

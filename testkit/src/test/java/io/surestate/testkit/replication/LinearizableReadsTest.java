@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads that arrive together share one question to the leader, which must outlive the read that asked it first. */
+@Tag("replication")
+@Tag("smoke")
 class LinearizableReadsTest {
     private static final int CALLERS = 8;
     private static final int READS = 100;

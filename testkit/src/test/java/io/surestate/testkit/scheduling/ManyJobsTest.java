@@ -36,12 +36,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lists and changes of many jobs, through a follower. The cluster has no nodes, and each test has an owner of its own. */
+@Tag("scheduling")
+@Tag("smoke")
 class ManyJobsTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 
@@ -99,7 +102,7 @@ class ManyJobsTest {
     }
 
     private static CommandOutput run(String line) {
-        return CommandOutput.of(cluster.layout().endpoint(follower).toString(), line.split(" "));
+        return CommandOutput.of(cluster.layout().endpoint(follower).toString(), ("--timeout 1m " + line).split(" "));
     }
 
     private static List<String> lines(String line) {

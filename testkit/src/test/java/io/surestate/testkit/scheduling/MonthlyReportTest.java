@@ -11,10 +11,13 @@ import io.surestate.testkit.compat.CommandOutput;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/operate/monthly-report.md before and after the jobs are purged. */
+@Tag("slurm")
+@Tag("smoke")
 class MonthlyReportTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final List<String> REPORTS = List.of(

@@ -2,9 +2,12 @@ package io.surestate.testkit.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What exporters and dashboards ask of Slurm's commands, on two nodes. */
+@Tag("slurm")
+@Tag("smoke")
 class DashboardCallsTest extends TwoNodeSlurm {
     @Override
     boolean needsHosts() {

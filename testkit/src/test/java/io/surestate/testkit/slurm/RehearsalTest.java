@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code ssctl diff --replay} on the history of two nodes with two cores each. */
+@Tag("slurm")
+@Tag("smoke")
 class RehearsalTest extends TwoNodeSlurm {
     @Override
     boolean needsHosts() {
