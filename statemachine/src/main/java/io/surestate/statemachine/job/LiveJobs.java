@@ -21,7 +21,7 @@ import java.util.function.BiFunction;
 public final class LiveJobs {
     private LiveJobs() {}
 
-    /** @param job name or uid */
+    /** Finds a job by its name or uid. */
     public static Optional<JobEntry> find(ClusterState state, String tenant, String job) {
         return state.job(job)
                 .filter(entry -> entry.job().getTenant().equals(tenant))
@@ -110,7 +110,7 @@ public final class LiveJobs {
                         ErrorCode.ERROR_CODE_NOT_FOUND, "job", job, "name or uid of a live job of tenant " + tenant);
     }
 
-    /** @param expected 0 = any */
+    /** Returns a refusal unless the job has the expected generation, where 0 stands for any. */
     public static Optional<Outcome> generationProblem(Job job, long expected) {
         return expected == 0 || expected == job.getGeneration()
                 ? Optional.empty()
