@@ -40,7 +40,7 @@ final class JobFileTranslation implements SbatchJob.ClusterFacts {
     private static Job script(Script script) {
         Submitter submitter =
                 new Submitter(Map.of(), Path.of("/"), Instant.EPOCH.atZone(ZoneOffset.UTC), warning -> {});
-        SlurmOptions options = SbatchOptions.merge(script, new SlurmOptions(), submitter);
+        SlurmOptions options = SbatchOptions.merge(script, new SlurmOptions(SbatchOptions.SBATCH), submitter);
         return Job.newBuilder()
                 .setSpec(new SbatchJob(script, options, submitter, new JobFileTranslation()).spec(List.of(), Map.of()))
                 .build();

@@ -9,14 +9,17 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.ComponentRule;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Reads command lines whose components are separated by a colon, and maps a heterogeneous job's components to groups. */
 public final class Components {
@@ -24,41 +27,6 @@ public final class Components {
     /** This matches the variables that repeat what one component requested. */
     public static final Pattern REQUEST_VARIABLE = Pattern.compile(
             "SLURM_(NTASKS\\w*|NPROCS|TASKS_PER_NODE|CPUS_PER_\\w+|GPUS|GPUS_PER_\\w+|GPU_BIND|MEM_PER_\\w+|JOB_PARTITION)");
-    /** A job or step has one value of each of these options, that of its first component. */
-    private static final List<String> COMMON = List.of(
-            "time",
-            "begin",
-            "deadline",
-            "dependency",
-            "hold",
-            "nice",
-            "priority",
-            "ports",
-            "resv-ports",
-            "comment",
-            "signal",
-            "stop-grace",
-            "stall-timeout",
-            "stall-pattern",
-            "saves-state",
-            "attempts",
-            "type",
-            "requeue",
-            "no-requeue",
-            "input",
-            "open-mode",
-            "label",
-            "mpi",
-            "kill-on-bad-exit",
-            "wait",
-            "overlap",
-            "unbuffered",
-            "immediate");
-    /** A job has one file of each, but each component of a step may have its own. */
-    private static final List<String> FILES = List.of("output", "error");
-    /** A component takes these options from the first unless it has its own. */
-    private static final List<String> INHERITED =
-            List.of("job-name", "output", "error", "partition", "qos", "export", "chdir", "propagate");
 
     private Components() {}
 
@@ -71,7 +39,7 @@ public final class Components {
             first.clearOperands();
             next.operands().forEach(first::addOperand);
             next.clearOperands();
-            next.get("wrap").ifPresent(command -> first.put("wrap", command));
+            next.get(JobOption.WRAP.ifDeclared()).ifPresent(command -> first.put(JobOption.WRAP, command));
             first.addComponent(next);
         }
         return first;
@@ -94,7 +62,8 @@ public final class Components {
             int colon = IntStream.range(0, operands.size())
                     .filter(at -> operands.get(at).equals(SEPARATOR))
                     .filter(at -> at == 0
-                            || StepSeparator.isAt(operands, at, heterogeneousJob && !component.has("het-group")))
+                            || StepSeparator.isAt(
+                                    operands, at, heterogeneousJob && !component.has(JobOption.HET_GROUP)))
                     .findFirst()
                     .orElse(-1);
             if (colon < 0 || (start > 0 && rest.get(start - 1).equals("--"))) {
@@ -119,29 +88,32 @@ public final class Components {
 
     /** Gives the later components of a job what they share with the first. */
     static void shareInJob(SlurmOptions first, Submitter submitter) {
-        share(first, Stream.concat(COMMON.stream(), FILES.stream()).toList(), submitter);
+        share(first, Set.of(ComponentRule.COMMON, ComponentRule.COMMON_IN_JOB), submitter);
     }
 
     /** Gives the later components of a step what they share with the first. */
     static void shareInStep(SlurmOptions first, Submitter submitter) {
-        share(first, COMMON, submitter);
+        share(first, Set.of(ComponentRule.COMMON), submitter);
     }
 
-    private static void share(SlurmOptions first, List<String> common, Submitter submitter) {
+    private static void share(SlurmOptions first, Set<ComponentRule> common, Submitter submitter) {
         for (SlurmOptions later : first.components().stream().skip(1).toList()) {
             for (SlurmOptions component : List.of(first, later)) {
-                Stream.of("array", "pty", "jobid", "multi-prog")
-                        .forEach(name -> component.refuse(name, "none with several components"));
+                component.given().stream()
+                        .filter(option -> option.componentRule() == ComponentRule.FORBIDDEN)
+                        .forEach(option -> component.refuse(option, "none with several components"));
             }
-            for (String name : common) {
-                if (later.has(name) && !later.get(name).equals(first.get(name))) {
-                    submitter.warn("--" + name + " counts only in the first component");
+            for (Option option : first.syntax().options()) {
+                if (common.contains(option.componentRule())) {
+                    if (later.has(option) && !later.get(option).equals(first.get(option))) {
+                        submitter.warn("--" + option + " counts only in the first component");
+                    }
+                    later.remove(option);
                 }
-                later.remove(name);
             }
-            Stream.concat(COMMON.stream(), INHERITED.stream())
-                    .filter(name -> !later.has(name))
-                    .forEach(name -> first.get(name).ifPresent(value -> later.put(name, value)));
+            first.given().stream()
+                    .filter(option -> option.componentRule() != ComponentRule.SEPARATE && !later.has(option))
+                    .forEach(option -> later.put(option, first.get(option).orElseThrow()));
         }
     }
 

@@ -7,6 +7,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.input.ContainerValues;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,6 @@ import java.util.stream.Stream;
  */
 public record ContainerJob(SlurmOptions options, Submitter submitter) {
 
-    private static final String IMAGE = ContainerOptions.IMAGE;
-
     /** This shell command takes the script's text, the interpreter's words as one argument, and the script's arguments. */
     private static final String RUN = "f=${SURESTATE_HOSTFILE%/*/*}/.surestate-script && printf %s \"$0\" >\"$f\""
             + " && i=$1 && shift && exec $i \"$f\" \"$@\"";
@@ -33,7 +32,8 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
     static List<String> scriptCommand(SlurmOptions options, int nodes, Script script, List<String> arguments) {
         if (nodes > 1) {
             options.refuse(
-                    IMAGE, "one node, as there is no srun in a container; give it to srun in the script for more");
+                    JobOption.CONTAINER_IMAGE,
+                    "one node, as there is no srun in a container; give it to srun in the script for more");
         }
         List<String> command =
                 new ArrayList<>(List.of("/bin/sh", "-c", RUN, script.text(), String.join(" ", script.interpreter())));
@@ -54,7 +54,7 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
                 && resources.getDevicesList().stream().allMatch(device -> device.getCount() % perNode == 0);
         if (!even || (perNode > 1 && group.getExclusive())) {
             options.refuse(
-                    IMAGE,
+                    JobOption.CONTAINER_IMAGE,
                     "as many tasks on each node, as many GPUs for each task, and one task per node with --exclusive");
         }
         resources
@@ -64,19 +64,21 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
         resources.getCountablesBuilderList().forEach(one -> one.setAmount((one.getAmount() + perNode - 1) / perNode));
         if (perNode > 1) {
             // Slurm shows each task all GPUs of its node, unless they are requested per task.
-            boolean all = !options.has("gpus-per-task")
+            boolean all = !options.has(JobOption.GPUS_PER_TASK)
                     && resources.getDevicesList().stream()
                             .allMatch(device -> device.getPartition().isEmpty());
             group.setDeviceSharing(all ? DeviceSharing.DEVICE_SHARING_ALL : DeviceSharing.DEVICE_SHARING_PEER);
             group.getTopologyBuilder().setSpread("node").setMaxPerDomain(perNode);
             group.getTopologyBuilder().setSliceTasks(group.getTopology().getSliceTasks() * perNode);
         }
-        if (tasks > 1 && !options.has("pty") && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
+        if (tasks > 1
+                && !options.has(JobOption.PTY.ifDeclared())
+                && !options.get(JobOption.MPI.ifDeclared()).orElse("").equalsIgnoreCase("none")) {
             // Containers have no PMI server.
             Map<String, String> guard = SingletonGuard.variables(0);
             group.getEnvList().forEach(exported -> guard.remove(exported.getName()));
             guard.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
-            if (options.has("mpi")) {
+            if (options.has(JobOption.MPI.ifDeclared())) {
                 submitter.warn("--mpi: tasks in containers cannot use MPI, and fail in MPI_Init");
             }
         }
@@ -84,7 +86,8 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
     }
 
     private void apply(TaskGroup.Builder group, List<String> command) {
-        Stream.of("input", "signal").forEach(name -> options.refuse(name, "none with --" + IMAGE));
+        Stream.of(JobOption.INPUT, JobOption.SIGNAL)
+                .forEach(option -> options.refuse(option, "none with --" + JobOption.CONTAINER_IMAGE));
         List<EnvVar> env = group.getEnvList().stream()
                 .filter(variable -> !NOT_EXPORTED.contains(variable.getName()))
                 .toList();
@@ -92,19 +95,22 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
                 .addAllCommand(command)
                 .clearEnv()
                 .addAllEnv(env)
-                .setImage(ContainerValues.image("--" + IMAGE, options.get(IMAGE).orElseThrow(), submitter))
+                .setImage(ContainerValues.image(
+                        "--" + JobOption.CONTAINER_IMAGE,
+                        options.get(JobOption.CONTAINER_IMAGE).orElseThrow(),
+                        submitter))
                 .setPreferImageEnv(true)
-                .setImageEntrypoint(options.has("container-entrypoint"))
+                .setImageEntrypoint(options.has(JobOption.CONTAINER_ENTRYPOINT))
                 .setImageWorkingDir(true);
         // --chdir names a directory of the nodes, in which the output files lie.
         if (!group.getWorkingDir().isEmpty()) {
             group.setSubmitDir(group.getWorkingDir());
         }
-        group.setWorkingDir(options.get("container-workdir").orElse(""));
-        options.list("container-mounts")
+        group.setWorkingDir(options.get(JobOption.CONTAINER_WORKDIR).orElse(""));
+        options.list(JobOption.CONTAINER_MOUNTS)
                 .forEach(text -> group.addMounts(ContainerValues.mount("--container-mounts", text, submitter)));
         String home = submitter.environment().get("HOME");
-        if (options.has("container-mount-home") && home != null) {
+        if (options.has(JobOption.CONTAINER_MOUNT_HOME) && home != null) {
             group.addMountsBuilder().setSource(home);
             group.addEnvBuilder().setName("HOME").setValue(home);
         }

@@ -4,6 +4,7 @@ import io.surestate.api.Names;
 import io.surestate.command.FileStatus;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,14 +25,13 @@ public record Distribution(String text, int planeSize) {
     /** This variable has the node list of a job with an arbitrary distribution, for its steps. */
     static final String HOSTS_VARIABLE = "SLURM_ARBITRARY_NODELIST";
 
-    private static final String OPTION = "distribution";
     private static final String ARBITRARY = "arbitrary";
     private static final String OF_CPUS = "(?::(\\*|block|cyclic|fcyclic))?";
     private static final Pattern FORM = Pattern.compile("(?:plane=([0-9]{1,7})|(\\*|block|cyclic|arbitrary)" + OF_CPUS
             + OF_CPUS + ")(,(?:no)?pack)?|((?:no)?pack)");
 
     public static Distribution of(SlurmOptions options) {
-        return options.get(OPTION, Distribution::parse).orElse(new Distribution("", 0));
+        return options.get(JobOption.DISTRIBUTION, Distribution::parse).orElse(new Distribution("", 0));
     }
 
     private static Distribution parse(String option, String given) {
@@ -59,36 +59,37 @@ public record Distribution(String text, int planeSize) {
     static void addDefaults(SlurmOptions options, Submitter submitter) {
         Map<String, String> environment = submitter.environment();
         String file = environment.getOrDefault("SLURM_HOSTFILE", "");
-        if (!file.isEmpty() && !options.has("nodelist") && !options.has("nodefile")) {
+        if (!file.isEmpty() && !options.has(JobOption.NODELIST) && !options.has(JobOption.NODEFILE)) {
             String path = file.contains("/") ? file : "./" + file;
             if (namesHosts(path, submitter)) {
-                options.put("nodelist", path, "SLURM_HOSTFILE: ");
-                options.put(OPTION, ARBITRARY);
+                options.put(JobOption.NODELIST, path, "SLURM_HOSTFILE: ");
+                options.put(JobOption.DISTRIBUTION, ARBITRARY);
             } else {
                 submitter.warn("ignored: " + Names.message("SLURM_HOSTFILE", file, "a file of host names"));
             }
         }
         String size = environment.get("SLURM_DIST_PLANESIZE");
-        options.get(OPTION)
+        options.get(JobOption.DISTRIBUTION)
                 .filter(given -> size != null && given.matches("(?i)plane(,.*)?"))
-                .ifPresent(given -> options.put(OPTION, "plane=" + size + given.substring("plane".length())));
-        if (of(options).isArbitrary() && !options.has("nodelist") && !options.has("nodefile")) {
+                .ifPresent(given ->
+                        options.put(JobOption.DISTRIBUTION, "plane=" + size + given.substring("plane".length())));
+        if (of(options).isArbitrary() && !options.has(JobOption.NODELIST) && !options.has(JobOption.NODEFILE)) {
             Optional.ofNullable(environment.get(HOSTS_VARIABLE))
                     .ifPresentOrElse(
-                            hosts -> options.put("nodelist", hosts, HOSTS_VARIABLE + ": "),
-                            () -> options.put(OPTION, "block"));
+                            hosts -> options.put(JobOption.NODELIST, hosts, HOSTS_VARIABLE + ": "),
+                            () -> options.put(JobOption.DISTRIBUTION, "block"));
         }
     }
 
     private static boolean namesHosts(String path, Submitter submitter) {
-        SlurmOptions file = new SlurmOptions().readingFilesOf(submitter.caller());
-        file.put("nodelist", path, "SLURM_HOSTFILE: ");
+        SlurmOptions file = new SlurmOptions(SbatchOptions.SRUN).readingFilesOf(submitter.caller());
+        file.put(JobOption.NODELIST, path, "SLURM_HOSTFILE: ");
         return submitter
                         .caller()
                         .status(submitter.directory().resolve(path))
                         .filter(FileStatus::isRegularFile)
                         .isPresent()
-                && !file.hosts("nodelist").isEmpty();
+                && !file.hosts(JobOption.NODELIST).isEmpty();
     }
 
     /** Returns whether {@code --nodelist} names the node of each rank. */

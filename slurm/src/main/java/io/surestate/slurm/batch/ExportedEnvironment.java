@@ -7,6 +7,7 @@ import io.surestate.api.StepProtocol;
 import io.surestate.api.Tokens;
 import io.surestate.command.input.ClusterTokens;
 import io.surestate.command.input.Submitter;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -111,7 +112,7 @@ public final class ExportedEnvironment {
     /** Returns the items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
     public static List<String> items(SlurmOptions options) {
         return EXPORT_ITEM
-                .matcher(options.get("export").orElse(""))
+                .matcher(options.get(JobOption.EXPORT).orElse(""))
                 .results()
                 .map(item -> item.group().strip())
                 .filter(item -> !item.isEmpty())

@@ -4,6 +4,7 @@ import io.surestate.api.Names;
 import io.surestate.api.SlurmMail;
 import io.surestate.api.v1.NotifyOn;
 import io.surestate.command.input.Submitter;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,7 +19,7 @@ final class MailOptions {
     /** Returns the value of {@link SlurmMail#ANNOTATION}, or empty if no mail is wanted. */
     static Optional<String> request(SlurmOptions options, Submitter submitter) {
         Set<NotifyOn> events = EnumSet.noneOf(NotifyOn.class);
-        for (String type : options.list("mail-type")) {
+        for (String type : options.list(JobOption.MAIL_TYPE)) {
             switch (type.toUpperCase(Locale.ROOT)) {
                 case "NONE" -> {
                     return Optional.empty();
@@ -34,6 +35,6 @@ final class MailOptions {
         }
         return events.isEmpty()
                 ? Optional.empty()
-                : Optional.of(SlurmMail.request(events, String.join(",", options.list("mail-user"))));
+                : Optional.of(SlurmMail.request(events, String.join(",", options.list(JobOption.MAIL_USER))));
     }
 }

@@ -4,6 +4,7 @@ import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import io.surestate.command.input.ManifestFiles;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class MultiProgram {
      * each command.
      */
     public static Optional<MultiProgram> of(SlurmOptions options, Caller caller) {
-        if (!options.has("multi-prog")) {
+        if (!options.has(JobOption.MULTI_PROG)) {
             return Optional.empty();
         }
         List<String> operands = options.operands();
@@ -121,8 +122,8 @@ public final class MultiProgram {
 
     /** Sets the number of tasks that follows from the file, unless one is given or the file has a line for all others. */
     public void addTasksTo(SlurmOptions options) {
-        if (ofOthers.isEmpty() && !options.has("ntasks") && !options.has("ntasks-per-node")) {
-            options.put("ntasks", Integer.toString(Collections.max(byRank.keySet()) + 1));
+        if (ofOthers.isEmpty() && !options.has(JobOption.NTASKS) && !options.has(JobOption.NTASKS_PER_NODE)) {
+            options.put(JobOption.NTASKS, Integer.toString(Collections.max(byRank.keySet()) + 1));
         }
     }
 

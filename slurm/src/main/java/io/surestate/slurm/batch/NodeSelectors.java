@@ -1,6 +1,7 @@
 package io.surestate.slurm.batch;
 
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,9 @@ final class NodeSelectors {
 
     static List<String> of(SlurmOptions options, Set<String> knownNodes) {
         List<String> conditions = new ArrayList<>(
-                options.get("constraint", NodeSelectors::constraint).orElse(List.of()));
-        List<String> wanted = options.hosts("nodelist");
-        Set<String> excluded = Set.copyOf(options.hosts("exclude"));
+                options.get(JobOption.CONSTRAINT, NodeSelectors::constraint).orElse(List.of()));
+        List<String> wanted = options.hosts(JobOption.NODELIST);
+        Set<String> excluded = Set.copyOf(options.hosts(JobOption.EXCLUDE));
         if (!wanted.isEmpty()) {
             conditions.add("name=" + String.join("|name=", wanted));
         }

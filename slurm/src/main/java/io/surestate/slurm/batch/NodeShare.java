@@ -4,6 +4,8 @@ import io.surestate.api.v1.NodeUsage;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.Gres;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,25 +37,29 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         if (Distribution.of(options).isArbitrary()) {
             return ofHostList(options, mode);
         }
-        Optional<Integer> tasks = options.count("ntasks");
-        int needed = tasks.flatMap(all -> options.count("ntasks-per-node").map(each -> Values.divideUp(all, each)))
+        Optional<Integer> tasks = options.count(JobOption.NTASKS);
+        int needed = tasks.flatMap(
+                        all -> options.count(JobOption.NTASKS_PER_NODE).map(each -> Values.divideUp(all, each)))
                 .orElse(1);
-        int gpus = Gres.gpus(gpus(options, "gpus"));
+        int gpus = Gres.gpus(gpus(options, JobOption.GPUS));
         int gpusPerNode = Gres.gpus(gpusPerNode(options));
         if (gpusPerNode > 0) {
             needed = Math.max(needed, Values.divideUp(gpus, gpusPerNode));
         }
         int min = Math.max(
-                needed, nodes(options, 1).orElse(options.hosts("nodelist").size()));
+                needed,
+                nodes(options, 1).orElse(options.hosts(JobOption.NODELIST).size()));
         int max = nodes(options, 2).orElse(Math.max(min, tasks.orElse(gpus)));
         if (min > max) {
             throw Values.bad(
-                    "--nodes", options.get("nodes").orElse(""), "at least " + min + " for these tasks and GPUs");
+                    "--nodes",
+                    options.get(JobOption.NODES).orElse(""),
+                    "at least " + min + " for these tasks and GPUs");
         }
-        int floor = options.has("nodes") ? 1 : partitionMin;
+        int floor = options.has(JobOption.NODES) ? 1 : partitionMin;
         int most = Math.max(floor, Math.min(max, tasks.orElse(max)));
         int fewest = Math.max(floor, Math.min(min, most));
-        boolean overcommits = options.has("overcommit");
+        boolean overcommits = options.has(JobOption.OVERCOMMIT);
         IntFunction<NodeShare> sized = count -> on(count, options, overcommits && mode.overcommitsAlways());
         if (fewest == most && sized.apply(fewest).equals(on(fewest, options, overcommits))) {
             // The nodes cannot change the result, so they are not fetched.
@@ -61,7 +67,8 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         }
         List<NodeUsage> cluster = nodes.get();
         int possible = Math.min(most, cluster.size());
-        boolean widest = mode.takesMostNodesOfRange() && options.has("nodes") && !options.has("use-min-nodes");
+        boolean widest =
+                mode.takesMostNodesOfRange() && options.has(JobOption.NODES) && !options.has(JobOption.USE_MIN_NODES);
         Stream<NodeShare> free = IntStream.iterate(widest ? possible : 0, count -> count > fewest, count -> count - 1)
                 .mapToObj(sized)
                 .filter(share -> cluster.stream().filter(share::isFreeOn).count() >= share.nodes());
@@ -73,17 +80,17 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
 
     /** Every node gets the share of the one that the list names most often. */
     private static NodeShare ofHostList(SlurmOptions options, SlurmMode mode) {
-        Map<String, Long> counts = options.hostsInOrder("nodelist").stream()
+        Map<String, Long> counts = options.hostsInOrder(JobOption.NODELIST).stream()
                 .collect(Collectors.groupingBy(host -> host, Collectors.counting()));
-        SlurmOptions even = new SlurmOptions();
+        SlurmOptions even = new SlurmOptions(options.syntax());
         even.putAll(options);
-        even.put("ntasks", Long.toString(Collections.max(counts.values()) * counts.size()));
-        return on(counts.size(), even, mode.overcommitsAlways() && options.has("overcommit"));
+        even.put(JobOption.NTASKS, Long.toString(Collections.max(counts.values()) * counts.size()));
+        return on(counts.size(), even, mode.overcommitsAlways() && options.has(JobOption.OVERCOMMIT));
     }
 
     /** Returns the lower (1) or upper (2) bound of {@code --nodes}. */
     private static Optional<Integer> nodes(SlurmOptions options, int bound) {
-        return options.get("nodes", (option, text) -> {
+        return options.get(JobOption.NODES, (option, text) -> {
             Matcher range = NODES.matcher(text);
             if (!range.matches()) {
                 throw Values.bad(option, text, "a number, or a range such as 2-4");
@@ -106,8 +113,8 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
      * @param overcommitted whether the tasks of a node share the CPUs of one
      */
     private static NodeShare on(int nodes, SlurmOptions options, boolean overcommitted) {
-        List<Gres> total = gpus(options, "gpus");
-        List<Gres> perTask = gpus(options, "gpus-per-task");
+        List<Gres> total = gpus(options, JobOption.GPUS);
+        List<Gres> perTask = gpus(options, JobOption.GPUS_PER_TASK);
         List<Gres> gres = new ArrayList<>(gpusPerNode(options));
         if (gres.isEmpty()) {
             total.forEach(gpu -> gres.add(gpu.withCount(Values.divideUp(gpu.count(), nodes))));
@@ -119,45 +126,47 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
             perTask.forEach(gpu -> gres.add(gpu.withCount(gpu.count() * tasksPerNode)));
         }
         int gpus = Gres.gpus(gres);
-        options.get("gres", Gres::parse).orElse(List.of()).stream()
+        options.get(JobOption.GRES, Gres::parse).orElse(List.of()).stream()
                 .filter(other -> !other.isGpu())
                 .forEach(gres::add);
         long forTasks = (overcommitted ? 1L : tasksPerNode)
-                * options.count("cpus-per-task").orElse(1);
-        long forGpus = (long) gpus * options.count("cpus-per-gpu").orElse(0);
+                * options.count(JobOption.CPUS_PER_TASK).orElse(1);
+        long forGpus = (long) gpus * options.count(JobOption.CPUS_PER_GPU).orElse(0);
         int cpus = Values.count(
                 "CPUs per node",
                 Long.toString(Math.max(
-                        Math.max(forTasks, forGpus), options.count("mincpus").orElse(1))),
+                        Math.max(forTasks, forGpus),
+                        options.count(JobOption.MINCPUS).orElse(1))),
                 1);
         // The sum is in floating point, so that absurd sizes saturate and are refused by the server.
-        double memory =
-                bytes(options, "mem") + bytes(options, "mem-per-cpu") * cpus + bytes(options, "mem-per-gpu") * gpus;
+        double memory = bytes(options, JobOption.MEM)
+                + bytes(options, JobOption.MEM_PER_CPU) * cpus
+                + bytes(options, JobOption.MEM_PER_GPU) * gpus;
         return new NodeShare(nodes, tasks, cpus, (long) memory, List.copyOf(gres));
     }
 
     private static int tasks(SlurmOptions options, int nodes, long gpus) {
-        int gpusPerTask = Gres.gpus(gpus(options, "gpus-per-task"));
-        long tasks = options.count("ntasks")
+        int gpusPerTask = Gres.gpus(gpus(options, JobOption.GPUS_PER_TASK));
+        long tasks = options.count(JobOption.NTASKS)
                 .map(Integer::longValue)
-                .or(() -> options.count("ntasks-per-node").map(each -> (long) each * nodes))
-                .or(() -> options.count("ntasks-per-gpu").map(each -> each * gpus))
-                .orElse(options.has("gpus") && gpusPerTask > 0 ? gpus / gpusPerTask : nodes);
+                .or(() -> options.count(JobOption.NTASKS_PER_NODE).map(each -> (long) each * nodes))
+                .or(() -> options.count(JobOption.NTASKS_PER_GPU).map(each -> each * gpus))
+                .orElse(options.has(JobOption.GPUS) && gpusPerTask > 0 ? gpus / gpusPerTask : nodes);
         return Values.count("--ntasks", Long.toString(Math.max(nodes, tasks)), 1);
     }
 
-    private static double bytes(SlurmOptions options, String name) {
-        return options.get(name, Values::bytes).orElse(0L).doubleValue();
+    private static double bytes(SlurmOptions options, Option option) {
+        return options.get(option, Values::bytes).orElse(0L).doubleValue();
     }
 
-    private static List<Gres> gpus(SlurmOptions options, String name) {
-        return options.get(name, Gres::parseGpus).orElse(List.of());
+    private static List<Gres> gpus(SlurmOptions options, Option option) {
+        return options.get(option, Gres::parseGpus).orElse(List.of());
     }
 
     private static List<Gres> gpusPerNode(SlurmOptions options) {
         return options
-                .get("gpus-per-node", Gres::parseGpus)
-                .or(() -> options.get("gres", Gres::parse))
+                .get(JobOption.GPUS_PER_NODE, Gres::parseGpus)
+                .or(() -> options.get(JobOption.GRES, Gres::parse))
                 .orElse(List.of())
                 .stream()
                 .filter(Gres::isGpu)

@@ -5,6 +5,7 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Comparator;
 import java.util.List;
@@ -22,12 +23,12 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
     private static final int CHOICES_LEVEL = 11;
 
     static PartitionChoice of(SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        boolean mayMatter = options.has("partition")
-                || options.has("qos")
+        boolean mayMatter = options.has(JobOption.PARTITION)
+                || options.has(JobOption.QOS)
                 || cluster.shapes().stream()
                         .anyMatch(shape -> shape.node().getSpec().getJobClassesCount() > 0);
         Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
-        List<String> named = options.list("partition");
+        List<String> named = options.list(JobOption.PARTITION);
         if (!named.isEmpty() && cluster.mode().refusesUnknownPartition()) {
             named.stream()
                     .filter(name -> !name.equals("all")
@@ -52,7 +53,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                 named.stream().filter(name -> !pools.contains(name)).toList();
         if (classes.isEmpty()) {
             others.forEach(name -> submitter.warn("no such pool, ignored: --partition " + Names.shown(name)));
-            options.get("qos")
+            options.get(JobOption.QOS)
                     .ifPresent(name ->
                             submitter.warn("the cluster has no job classes, ignored: --qos " + Names.shown(name)));
             return new PartitionChoice("", "", pools, List.of());
@@ -67,7 +68,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                         !one.getQos() && (others.isEmpty() ? one.getIsDefault() : others.contains(one.getName())))
                 .sorted(Comparator.comparingInt(one -> others.indexOf(one.getName())))
                 .toList();
-        String qos = QosNames.resolve(options.get("qos").orElse(""), classes.values());
+        String qos = QosNames.resolve(options.get(JobOption.QOS).orElse(""), classes.values());
         return new PartitionChoice(String.join(",", others), qos, pools, partitions);
     }
 

@@ -5,6 +5,7 @@ import io.surestate.api.PortNames;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
@@ -16,14 +17,14 @@ final class PortOptions {
 
     static List<String> names(
             SlurmOptions options, NodeShare share, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        List<String> names = new ArrayList<>(options.list("ports"));
-        if (!options.has("resv-ports")) {
+        List<String> names = new ArrayList<>(options.list(JobOption.PORTS));
+        if (!options.has(JobOption.RESV_PORTS)) {
             return names;
         }
         int most = Math.max(0, JobLimits.PORTS_MAX - names.size());
         // Slurm's default is one more than the tasks of a node.
         int usual = Math.min(most, Values.divideUp(share.tasks(), share.nodes()) + 1);
-        String text = options.get("resv-ports").orElseThrow();
+        String text = options.get(JobOption.RESV_PORTS).orElseThrow();
         int count = text.isEmpty() ? usual : text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
         if (count < 0 || count > most) {
             submitter.warn("ignored: " + Names.message("--resv-ports", text, "a number up to " + most));

@@ -4,6 +4,7 @@ import io.surestate.api.Names;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.CallerLimits;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +34,7 @@ public final class PropagatedLimits {
 
     /** Returns the limits that {@code --propagate} selects, as the agent's scripts take them. */
     public static String of(CallerLimits limits, SlurmOptions options) {
-        Optional<List<String>> named = options.get("propagate", PropagatedLimits::names);
+        Optional<List<String>> named = options.get(JobOption.PROPAGATE, PropagatedLimits::names);
         return limits.soft().entrySet().stream()
                 .filter(limit -> named.map(names -> names.contains(limit.getKey()))
                         .orElse(!limit.getKey().equals(ONLY_ON_REQUEST)))

@@ -5,6 +5,7 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.SavedState;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Times;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.statemachine.decision.FeatureLevels;
 
@@ -14,31 +15,36 @@ final class RecoveryOptions {
 
     static void applyTo(
             JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        options.get("stall-timeout", Times::stallMillis)
+        options.get(JobOption.STALL_TIMEOUT, Times::stallMillis)
                 .ifPresent(millis -> spec.getStallBuilder().setTimeoutMillis(millis));
-        options.get("stall-pattern").filter(pattern -> !pattern.isEmpty()).ifPresent(pattern -> {
-            if (!spec.hasStall()) {
-                options.refuse("stall-pattern", "--stall-timeout too");
-            } else if (cluster.featureLevel() < FeatureLevels.SAVED_STATE) {
-                options.refuse("stall-pattern", "a cluster at feature level " + FeatureLevels.SAVED_STATE);
-            }
-            spec.getStallBuilder().setPattern(pattern);
-        });
-        options.count("attempts").ifPresent(count -> spec.getRetryBuilder().setMaxAttempts(count));
+        options.get(JobOption.STALL_PATTERN)
+                .filter(pattern -> !pattern.isEmpty())
+                .ifPresent(pattern -> {
+                    if (!spec.hasStall()) {
+                        options.refuse(JobOption.STALL_PATTERN, "--stall-timeout too");
+                    } else if (cluster.featureLevel() < FeatureLevels.SAVED_STATE) {
+                        options.refuse(
+                                JobOption.STALL_PATTERN, "a cluster at feature level " + FeatureLevels.SAVED_STATE);
+                    }
+                    spec.getStallBuilder().setPattern(pattern);
+                });
+        options.count(JobOption.ATTEMPTS.ifDeclared())
+                .ifPresent(count -> spec.getRetryBuilder().setMaxAttempts(count));
         boolean retries = spec.getRetryOrBuilder().getMaxAttempts() > 1;
-        if (retries && options.has("no-requeue")) {
-            options.refuse("attempts", "1, with --no-requeue");
+        if (retries && options.has(JobOption.NO_REQUEUE.ifDeclared())) {
+            options.refuse(JobOption.ATTEMPTS.ifDeclared(), "1, with --no-requeue");
         }
-        options.get("saves-state", RecoveryOptions::savedState).ifPresent(saved -> {
-            if (cluster.featureLevel() < FeatureLevels.SAVED_STATE) {
-                submitter.warn("--saves-state is ignored below feature level " + FeatureLevels.SAVED_STATE);
-            } else {
-                spec.setSavesState(saved);
-            }
-        });
-        if (retries || options.has("requeue")) {
+        options.get(JobOption.SAVES_STATE.ifDeclared(), RecoveryOptions::savedState)
+                .ifPresent(saved -> {
+                    if (cluster.featureLevel() < FeatureLevels.SAVED_STATE) {
+                        submitter.warn("--saves-state is ignored below feature level " + FeatureLevels.SAVED_STATE);
+                    } else {
+                        spec.setSavesState(saved);
+                    }
+                });
+        if (retries || options.has(JobOption.REQUEUE.ifDeclared())) {
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_STOP);
-        } else if (spec.hasSavesState() && options.has("no-requeue")) {
+        } else if (spec.hasSavesState() && options.has(JobOption.NO_REQUEUE.ifDeclared())) {
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP);
         }
     }

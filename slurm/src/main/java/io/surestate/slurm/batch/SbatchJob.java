@@ -31,6 +31,7 @@ import io.surestate.command.script.Gres;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,11 +53,6 @@ public final class SbatchJob {
     public static final String COMMAND = "slurm/command";
     public static final String OVERSUBSCRIBE = "slurm/oversubscribe";
     public static final String USER = JobClasses.USER_ANNOTATION;
-    /** Only srun sets this option, when it sends the script's standard input. */
-    public static final String STREAMED_INPUT = "streamed-input";
-
-    /** Only srun sets this option too, when the script is {@link #SRUN_SCRIPT}. */
-    public static final String SRUN_JOB = "srun-job";
 
     /** This is the script of a job that is one step, with the arguments of srun. */
     public static final String SRUN_SCRIPT = "#!/bin/sh\nexec srun \"$@\"\n";
@@ -132,12 +128,12 @@ public final class SbatchJob {
 
     /** Returns Slurm's name for the job, which may be any text and need not be unique. */
     public String name() {
-        return options.get("job-name").orElse(script.fileName());
+        return options.get(JobOption.JOB_NAME).orElse(script.fileName());
     }
 
     /** Returns the tenant that {@code --account} chooses, or an empty string for the default. Only a Unix login has a choice. */
     public String tenant() {
-        Optional<String> account = options.get("account").map(Names::ofAccount);
+        Optional<String> account = options.get(JobOption.ACCOUNT).map(Names::ofAccount);
         if (account.isEmpty()) {
             return "";
         }
@@ -204,12 +200,12 @@ public final class SbatchJob {
                 .forEach(
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
         TaskGroup.Builder group = resources(share);
-        if (options.get("exclusive")
+        if (options.get(JobOption.EXCLUSIVE)
                 .filter(with -> !with.matches("(?i)user|mcs|topo"))
                 .isPresent()) {
             AllDevices.request(group, cluster, submitter);
         }
-        if (options.get("exclusive").filter("topo"::equalsIgnoreCase).isPresent()) {
+        if (options.get(JobOption.EXCLUSIVE).filter("topo"::equalsIgnoreCase).isPresent()) {
             submitter.warn("--exclusive=topo gives the job whole nodes, but other jobs may use the rest of its block");
         }
         if (group.getCount() > 1) {
@@ -274,20 +270,22 @@ public final class SbatchJob {
     }
 
     private JobSpec.Builder scheduling() {
-        JobSpec.Builder spec = JobSpec.newBuilder().setHeld(options.has("hold"));
-        options.get("type", Values::jobType).ifPresent(spec::setType);
-        options.get("time", Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
-        options.get("stop-grace", Times::graceMillis).ifPresent(spec::setStopGraceMillis);
+        JobSpec.Builder spec = JobSpec.newBuilder().setHeld(options.has(JobOption.HOLD));
+        options.get(JobOption.TYPE, Values::jobType).ifPresent(spec::setType);
+        options.get(JobOption.TIME, Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
+        options.get(JobOption.STOP_GRACE, Times::graceMillis).ifPresent(spec::setStopGraceMillis);
         RecoveryOptions.applyTo(spec, options, cluster, submitter);
-        options.get("begin", this::time).ifPresent(spec::setNotBeforeMillis);
-        options.get("deadline", this::time).ifPresent(spec::setDeadlineMillis);
-        options.get("array", Values::array).ifPresent(spec::setArray);
-        options.get("dependency", (option, text) -> DependencyList.parse(option, text, () -> cluster.jobsNamed(name())))
+        options.get(JobOption.BEGIN, this::time).ifPresent(spec::setNotBeforeMillis);
+        options.get(JobOption.DEADLINE, this::time).ifPresent(spec::setDeadlineMillis);
+        options.get(JobOption.ARRAY.ifDeclared(), Values::array).ifPresent(spec::setArray);
+        options.get(
+                        JobOption.DEPENDENCY,
+                        (option, text) -> DependencyList.parse(option, text, () -> cluster.jobsNamed(name())))
                 .ifPresent(spec::setDependencies);
-        options.get("nice", (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
+        options.get(JobOption.NICE, (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
                 .ifPresent(spec::setPriority);
         WaitOptions.applyTo(spec, options, cluster, submitter);
-        options.get("signal", WarningSignal::parse).ifPresent(signal -> {
+        options.get(JobOption.SIGNAL, WarningSignal::parse).ifPresent(signal -> {
             if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
                 spec.setTimeLimitSignal(signal.carrier());
             } else {
@@ -324,15 +322,15 @@ public final class SbatchJob {
                                 .isPresent()
                         ? submitter.absolute(script.source())
                         : "(null)"));
-        options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
-        Stream.of("mincpus", "cpus-per-task", "ntasks-per-node")
-                .forEach(name -> options.get(name).ifPresent(value -> notes.put("slurm/" + name, value)));
-        Stream.of("mem", "mem-per-cpu")
-                .forEach(name -> options.get(name, Values::bytes)
-                        .ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
-        if (options.has("oversubscribe") && cluster.mode().recordsOversubscribe()) {
+        options.get(JobOption.COMMENT).ifPresent(comment -> notes.put(COMMENT, comment));
+        Stream.of(JobOption.MINCPUS, JobOption.CPUS_PER_TASK, JobOption.NTASKS_PER_NODE)
+                .forEach(option -> options.get(option).ifPresent(value -> notes.put("slurm/" + option, value)));
+        Stream.of(JobOption.MEM, JobOption.MEM_PER_CPU)
+                .forEach(option -> options.get(option, Values::bytes)
+                        .ifPresent(bytes -> notes.put("slurm/" + option, Long.toString(bytes / Values.MEBIBYTE))));
+        if (options.has(JobOption.OVERSUBSCRIBE) && cluster.mode().recordsOversubscribe()) {
             notes.put(OVERSUBSCRIBE, "1");
-        } else if (options.has("oversubscribe")) {
+        } else if (options.has(JobOption.OVERSUBSCRIBE)) {
             submitter.warn("no counterpart in Surestate, ignored: --oversubscribe");
         }
         MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
@@ -341,15 +339,16 @@ public final class SbatchJob {
     }
 
     private TaskGroup.Builder resources(NodeShare share) {
-        boolean allMemory = Stream.of("mem", "mem-per-cpu")
-                .anyMatch(name -> options.get(name, Values::bytes).equals(Optional.of(0L)));
+        boolean allMemory = Stream.of(JobOption.MEM, JobOption.MEM_PER_CPU)
+                .anyMatch(option -> options.get(option, Values::bytes).equals(Optional.of(0L)));
         TaskGroup.Builder group = TaskGroup.newBuilder()
                 .setName("main")
                 .setCount(share.nodes())
-                .addAllImagePullSecrets(options.list("image-pull-secret"))
-                .setExclusive(allMemory || options.has("exclusive"))
+                .addAllImagePullSecrets(options.list(JobOption.IMAGE_PULL_SECRET))
+                .setExclusive(allMemory || options.has(JobOption.EXCLUSIVE))
                 .addAllNodeSelector(NodeSelectors.of(
-                        options, options.has("exclude") ? cluster.nodes().keySet() : Set.of()));
+                        options,
+                        options.has(JobOption.EXCLUDE) ? cluster.nodes().keySet() : Set.of()));
         if (share.nodes() > 1) {
             group.setLeader(true).getTopologyBuilder().setSpread("node");
         }
@@ -357,15 +356,15 @@ public final class SbatchJob {
                 .setCpuMillicores(share.millicores())
                 .setMemoryBytes(
                         Math.max(MEMORY_MIN, share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share)));
-        if (options.has("no-requeue")) {
+        if (options.has(JobOption.NO_REQUEUE.ifDeclared())) {
             keepRequest(group);
         }
-        options.get("cpu-freq")
+        options.get(JobOption.CPU_FREQ)
                 .flatMap(CpuFrequencies::ofSlurm)
                 .ifPresent(group.getResourcesBuilder()::setCpuFrequency);
         TemporaryDisk.applyTo(group, options, cluster, submitter);
         share.gres().forEach(gres -> gres.addTo(group));
-        options.get("licenses", (option, text) -> Gres.parse(option, text.replace('@', '.')))
+        options.get(JobOption.LICENSES, (option, text) -> Gres.parse(option, text.replace('@', '.')))
                 .orElse(List.of())
                 .forEach(
                         license -> new Gres("licenses", license.name(), Values.divideUp(license.count(), share.nodes()))
@@ -402,12 +401,12 @@ public final class SbatchJob {
 
     private void files(TaskGroup.Builder group) {
         group.setSubmitDir(submitter.directory().toString())
-                .setOutput(options.get("output")
+                .setOutput(options.get(JobOption.OUTPUT)
                         .map(SbatchJob::fileOrNull)
-                        .orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
-        options.get("error").map(SbatchJob::fileOrNull).ifPresent(group::setError);
-        options.get("chdir").map(submitter::absolute).ifPresent(group::setWorkingDir);
-        options.get("open-mode", SbatchOptions::appends).ifPresent(group::setAppendOutput);
+                        .orElse(options.has(JobOption.ARRAY.ifDeclared()) ? "slurm-%A_%a.out" : "slurm-%j.out"));
+        options.get(JobOption.ERROR).map(SbatchJob::fileOrNull).ifPresent(group::setError);
+        options.get(JobOption.CHDIR).map(submitter::absolute).ifPresent(group::setWorkingDir);
+        options.get(JobOption.OPEN_MODE, SbatchOptions::appends).ifPresent(group::setAppendOutput);
     }
 
     private static String fileOrNull(String name) {
@@ -420,14 +419,14 @@ public final class SbatchJob {
                 "tasks=" + share.tasks(),
                 "unset=" + String.join(",", unset),
                 "limits=" + PropagatedLimits.of(limits, options)));
-        options.get("input").filter(file -> !file.equals("none")).ifPresent(file -> words.add("input=" + file));
-        if (options.has(STREAMED_INPUT)) {
+        options.get(JobOption.INPUT).filter(file -> !file.equals("none")).ifPresent(file -> words.add("input=" + file));
+        if (options.has(JobOption.STREAMED_INPUT.ifDeclared())) {
             words.add("stream=1");
         }
         Optional.ofNullable(submitter.environment().get("SURESTATE_HOME"))
                 .ifPresent(home -> words.add("ssctl=" + home + "/bin/ssctl"));
-        options.get("signal", WarningSignal::parse).ifPresent(signal -> words.add(signal.argument()));
-        if (options.has("no-requeue")) {
+        options.get(JobOption.SIGNAL, WarningSignal::parse).ifPresent(signal -> words.add(signal.argument()));
+        if (options.has(JobOption.NO_REQUEUE.ifDeclared())) {
             words.add("requeue=0");
         }
         words.add("--");

@@ -10,6 +10,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
  * @param nodes are those that the job may get, by name
  */
 record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLevel, Submitter submitter) {
-    static final String OPTION = "segment";
+
     private static final String VARIABLE = "SLURM_JOB_SEGMENT_SIZE";
 
     /** This is the level of an imported {@code topology.conf}. */
@@ -37,7 +38,7 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
 
     /** Returns the segment's size, or empty if none is requested. Slurm takes 0 for that, and sites export an empty variable. */
     private static Optional<Integer> size(SlurmOptions options) {
-        return options.get(OPTION, (option, text) -> text.isEmpty() ? 0 : Values.count(option, text, 0))
+        return options.get(JobOption.SEGMENT, (option, text) -> text.isEmpty() ? 0 : Values.count(option, text, 0))
                 .filter(size -> size > 0);
     }
 
@@ -60,7 +61,7 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         } else if (featureLevel < FeatureLevels.SLICES_OF_NODES) {
             submitter.warn("--segment is ignored below feature level " + FeatureLevels.SLICES_OF_NODES);
         } else if (group.getCount() % size != 0) {
-            options.refuse(OPTION, "a number that divides the job's " + group.getCount() + " nodes");
+            options.refuse(JobOption.SEGMENT, "a number that divides the job's " + group.getCount() + " nodes");
         } else {
             group.getTopologyBuilder().setSliceTasks(size).setSliceLevel(level.get());
         }

@@ -1,6 +1,8 @@
 package io.surestate.slurm.batch;
 
 import io.surestate.command.CliException;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.options.UsageRequested;
 import java.util.List;
@@ -9,10 +11,17 @@ import java.util.regex.Pattern;
 /** Tells a colon between the components of srun from one that is an argument of the program, as in {@code tr : ,}. */
 final class StepSeparator {
     /** Other options of srun, such as -k or -v, are too common among programs to mark a component. */
-    private static final List<String> COUNTS = List.of("ntasks", "nodes", "cpus-per-task", "gpus");
+    private static final List<Option> COUNTS =
+            List.of(JobOption.NTASKS, JobOption.NODES, JobOption.CPUS_PER_TASK, JobOption.GPUS);
 
-    private static final List<String> DISTINCTIVE =
-            List.of("het-group", "ntasks-per-node", "gres", "gpus-per-node", "gpus-per-task", "mem", "mem-per-cpu");
+    private static final List<Option> DISTINCTIVE = List.of(
+            JobOption.HET_GROUP,
+            JobOption.NTASKS_PER_NODE,
+            JobOption.GRES,
+            JobOption.GPUS_PER_NODE,
+            JobOption.GPUS_PER_TASK,
+            JobOption.MEM,
+            JobOption.MEM_PER_CPU);
     private static final Pattern OPTION_WITHOUT_VALUE = Pattern.compile("-[A-Za-z-]+");
     /** These launchers have the same syntax for components of their own. */
     private static final Pattern LAUNCHER = Pattern.compile("(.*/)?(mpirun|mpiexec)(\\.\\w+)?");
@@ -41,7 +50,8 @@ final class StepSeparator {
 
     private static boolean requestsResources(SlurmOptions options) {
         return DISTINCTIVE.stream().anyMatch(options::has)
-                || COUNTS.stream().anyMatch(name -> options.get(name).orElse("").matches("(\\S+:)?[0-9]+(-[0-9]+)?"));
+                || COUNTS.stream()
+                        .anyMatch(option -> options.get(option).orElse("").matches("(\\S+:)?[0-9]+(-[0-9]+)?"));
     }
 
     private static boolean mayTakeColon(List<String> before) {

@@ -5,6 +5,7 @@ import io.surestate.api.v1.Storage;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 
 /** Translates {@code --tmp} to space on a local disk of each node. */
@@ -13,9 +14,9 @@ public final class TemporaryDisk {
 
     static void applyTo(
             TaskGroup.Builder group, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        if (options.has("tmp") && cluster.mode().reservesTemporaryDisk()) {
-            options.get("tmp", Values::bytes).ifPresent(group.getResourcesBuilder()::setStorageBytes);
-        } else if (options.has("tmp")) {
+        if (options.has(JobOption.TMP) && cluster.mode().reservesTemporaryDisk()) {
+            options.get(JobOption.TMP, Values::bytes).ifPresent(group.getResourcesBuilder()::setStorageBytes);
+        } else if (options.has(JobOption.TMP)) {
             submitter.warn("only strict mode from edition 2 reserves disk space, ignored: --tmp");
         }
     }

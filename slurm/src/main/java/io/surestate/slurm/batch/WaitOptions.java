@@ -8,6 +8,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
@@ -19,14 +20,14 @@ final class WaitOptions {
     /** Applies the options. The spec must already have its other times and its dependencies. */
     static void applyTo(
             JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        options.get("time-min", Times::limitMillis).ifPresent(spec::setMinTimeLimitMillis);
+        options.get(JobOption.TIME_MIN, Times::limitMillis).ifPresent(spec::setMinTimeLimitMillis);
         checkTimes(spec, options, submitter.now().toInstant().toEpochMilli());
         if (spec.getMinTimeLimitMillis() == spec.getTimeLimitMillis()) {
             spec.clearMinTimeLimitMillis();
         }
-        options.get("priority", (option, text) -> SlurmPriority.parse(option, text, cluster.mode()))
+        options.get(JobOption.PRIORITY, (option, text) -> SlurmPriority.parse(option, text, cluster.mode()))
                 .ifPresent(priority -> priority.ifPresentOrElse(spec::setPriority, () -> spec.setHeld(true)));
-        Optional<Boolean> kills = options.get("kill-on-invalid-dep", WaitOptions::yesOrNo);
+        Optional<Boolean> kills = options.get(JobOption.KILL_ON_INVALID_DEP.ifDeclared(), WaitOptions::yesOrNo);
         if (!Dependency.listOf(spec.getDependencies()).isEmpty()
                 && !kills.orElseGet(() -> !cluster.mode().keepsUnsatisfiableJobPending())) {
             spec.getDependenciesBuilder().setKeepPending(true);
@@ -40,7 +41,7 @@ final class WaitOptions {
             submitter.warn("the cluster is below feature level 10, ignored: --kill-on-invalid-dep");
         }
         if (spec.getDependencies().getAny() && cluster.featureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
-            options.refuse("dependency", "no ?, while the cluster is below feature level 10");
+            options.refuse(JobOption.DEPENDENCY, "no ?, while the cluster is below feature level 10");
         }
     }
 
@@ -48,13 +49,13 @@ final class WaitOptions {
     private static void checkTimes(JobSpec.Builder spec, SlurmOptions options, long nowMillis) {
         long least = spec.getMinTimeLimitMillis();
         if (spec.getTimeLimitMillis() != 0 && least > spec.getTimeLimitMillis()) {
-            throw invalid(true, "--time-min", options.get("time-min").orElse(""), "at most --time");
+            throw invalid(true, "--time-min", options.get(JobOption.TIME_MIN).orElse(""), "at most --time");
         }
         if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() < spec.getNotBeforeMillis()) {
             throw CliException.refused("INVALID_ARGUMENT: Incompatible begin and deadline time specification: "
                     + Names.message(
                             "deadline",
-                            options.get("deadline").orElse(""),
+                            options.get(JobOption.DEADLINE).orElse(""),
                             "later than the earliest start, which is --begin"));
         }
         long earliestEnd = Math.max(nowMillis, spec.getNotBeforeMillis()) + TimeLimits.shortest(spec);
@@ -62,7 +63,7 @@ final class WaitOptions {
             throw invalid(
                     least != 0,
                     "deadline",
-                    options.get("deadline").orElse(""),
+                    options.get(JobOption.DEADLINE).orElse(""),
                     "later than the earliest start plus " + (least != 0 ? "--time-min" : "--time"));
         }
     }

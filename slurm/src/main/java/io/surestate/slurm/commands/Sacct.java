@@ -30,8 +30,9 @@ import io.surestate.slurm.job.TimeWindow;
 import io.surestate.slurm.job.steps.StepAccounting;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SacctOption;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.VariableScope;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -43,8 +44,7 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List your jobs since midnight, including finished ones. In strict mode, root gets those of all users.",
-            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, --steps, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, -B, --json."
+            "List your jobs since midnight, including finished ones. In strict mode, root gets those of all users."
         },
         footer = {
             "",
@@ -54,10 +54,6 @@ import picocli.CommandLine.Command;
         })
 final class Sacct extends SlurmCommand {
 
-    static final OptionSyntax SYNTAX = new OptionSyntax(
-                    "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= batch-script|B helpformat|e verbose|v truncate|T"
-                            + AccountingFilters.OPTIONS)
-            .keeping("b[rief] j[obs] u[ser] c[lusters]");
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
     private static final int RULE_CHARS = 80;
@@ -67,14 +63,19 @@ final class Sacct extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SacctOption.SYNTAX.mainOptions()) + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
+        SlurmOptions options = SacctOption.SYNTAX.parse(words);
         options.requireNoOperands();
-        if (options.has("helpformat")) {
+        if (options.has(SacctOption.HELPFORMAT)) {
             context.out().print(AccountingFields.table());
             return ExitCode.DONE;
         }
-        if (options.has("batch-script")) {
+        if (options.has(SacctOption.BATCH_SCRIPT)) {
             return printScripts(options);
         }
         Predicate<JobRecord> wanted = AccountingFilters.of(options);
@@ -82,14 +83,14 @@ final class Sacct extends SlurmCommand {
         Columns<JobRecord> columns = JobColumns.ofAccounting(options, times(), now);
         // A bad format is refused before any request.
         table(options, columns, SlurmMode.DEFAULT, now);
-        List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
+        List<StepId> ids = StepId.all(options.get(SacctOption.JOBS).stream().toList());
         context.caller().awaitTurn();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             Iterator<List<JobRecord>> parts = Iterators.transform(
                     select(options, session, cluster, now),
                     rows -> columns.sort(rows.filter(wanted).toList(), List.of("JobID")));
-            if (options.has("json")) {
+            if (options.has(SacctOption.JSON)) {
                 printJson(parts, columns, cluster);
             } else {
                 printTable(
@@ -105,7 +106,7 @@ final class Sacct extends SlurmCommand {
     }
 
     private int printScripts(SlurmOptions options) {
-        String ids = options.get("jobs")
+        String ids = options.get(SacctOption.JOBS)
                 .orElseThrow(() -> CliException.usage("--jobs: missing (expected: with --batch-script)"));
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
@@ -131,7 +132,8 @@ final class Sacct extends SlurmCommand {
         Columns<JobRecord> shown = mode.printsAccountingFieldsAsSlurm()
                 ? AccountingColumns.asInSlurm(columns, Suppliers.memoize(() -> GroupNames.read(context.caller())))
                 : columns;
-        boolean slurmsLong = options.has("long") && !options.has("format") && mode.hasLongFormatsOfSlurm();
+        boolean slurmsLong =
+                options.has(SacctOption.LONG) && !options.has(SacctOption.FORMAT) && mode.hasLongFormatsOfSlurm();
         return new AccountingTable<>(
                 StepAccounting.columns(
                         mode.fillsUsageFields() ? shown : AccountingColumns.withoutUsage(shown), times(), nowMillis),
@@ -161,8 +163,8 @@ final class Sacct extends SlurmCommand {
             SlurmOptions options,
             StepLookup steps,
             ClusterQueries cluster) {
-        boolean allSteps = !options.has("allocations")
-                && (options.has("steps") || cluster.mode().listsStepsUnasked());
+        boolean allSteps = !options.has(SacctOption.ALLOCATIONS)
+                && (options.has(SacctOption.STEPS) || cluster.mode().listsStepsUnasked());
         if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
             StepLookup.prepare(context);
         }
@@ -176,12 +178,17 @@ final class Sacct extends SlurmCommand {
     }
 
     private String format(SlurmOptions options) {
-        String requested = options.get("format").orElse("")
-                + (options.has("brief") ? ",JobID,State,ExitCode" : "")
-                + (options.has("long") && !options.has("format")
+        String requested = options.get(SacctOption.FORMAT).orElse("")
+                + (options.has(SacctOption.BRIEF) ? ",JobID,State,ExitCode" : "")
+                + (options.has(SacctOption.LONG) && !options.has(SacctOption.FORMAT)
                         ? "," + DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
                         : "");
-        return requested.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : requested;
+        if (!requested.isEmpty()) {
+            return requested;
+        }
+        SlurmOptions defaults = new SlurmOptions(options.syntax());
+        defaults.addDefaults(context.environment(), VariableScope.DEFAULT_FORMAT);
+        return defaults.get(SacctOption.FORMAT).orElse(DEFAULT);
     }
 
     /** Returns the lines in at least one part. A part replaces the one before in memory. */
@@ -189,23 +196,23 @@ final class Sacct extends SlurmCommand {
             SlurmOptions options, Session session, ClusterQueries cluster, long nowMillis) {
         TimeWindow window = TimeWindow.of(
                 options, context.time().instant().atZone(context.caller().zone()));
-        if (options.has("verbose")) {
+        if (options.has(SacctOption.VERBOSE)) {
             context.err().println("sacct: " + window.describe(context.caller().zone()));
         }
         if (window.missesEndedJobs(options)) {
             context.err()
                     .println("sacct: warning: -s looks at one instant; for jobs that have ended, give both -S and -E");
         }
-        if (options.list("user").contains("-1")) {
-            options.put("allusers", "");
+        if (options.list(SacctOption.USER).contains("-1")) {
+            options.put(SacctOption.ALLUSERS, "");
         }
-        if (Stream.of("jobs", "user", "allusers").noneMatch(options::has)) {
+        if (Stream.of(SacctOption.JOBS, SacctOption.USER, SacctOption.ALLUSERS).noneMatch(options::has)) {
             boolean root =
                     context.caller().account().userName(context.environment()).equals("root");
-            options.put(root && cluster.mode().listsAllUsersForRoot() ? "allusers" : "me", "");
+            options.put(root && cluster.mode().listsAllUsersForRoot() ? SacctOption.ALLUSERS : SacctOption.ME, "");
         }
         JobSelection selection = new JobSelection(cluster, options);
-        Iterator<List<Job>> parts = options.get("jobs")
+        Iterator<List<Job>> parts = options.get(SacctOption.JOBS)
                 .map(ids -> selection.byId(
                         StepId.all(List.of(ids)).stream()
                                 .map(StepId::job)
@@ -214,14 +221,14 @@ final class Sacct extends SlurmCommand {
                         true))
                 .map(jobs -> List.of(jobs).iterator())
                 .orElseGet(() -> new HistoryParts(cluster, selection.filter().forServer(), window));
-        if (!options.has("jobs") || !selection.unknown().isEmpty()) {
+        if (!options.has(SacctOption.JOBS) || !selection.unknown().isEmpty()) {
             PurgedJobs purged = new PurgedJobs(
                     session.status().getMeta().getHistoryMarks(),
                     context.caller().zone());
-            (options.has("jobs") ? purged.amongIds(selection.unknown()) : purged.inWindow(window))
+            (options.has(SacctOption.JOBS) ? purged.amongIds(selection.unknown()) : purged.inWindow(window))
                     .ifPresent(warning -> context.err().println("sacct: warning: " + warning));
         }
-        boolean byIdAlone = options.has("jobs") && !options.has("state");
+        boolean byIdAlone = options.has(SacctOption.JOBS) && !options.has(SacctOption.STATE);
         Predicate<JobRecord> counted = row -> byIdAlone
                 || window.hasSeenStart(row.run())
                 || !cluster.mode().listsJobsOnceEligible()
@@ -230,6 +237,6 @@ final class Sacct extends SlurmCommand {
                 parts,
                 jobs -> selection.runs(jobs, window, counted).stream()
                         .map(row -> row.withClockStepsSoFar(session, nowMillis))
-                        .map(row -> options.has("truncate") ? row.truncated(window) : row));
+                        .map(row -> options.has(SacctOption.TRUNCATE) ? row.truncated(window) : row));
     }
 }

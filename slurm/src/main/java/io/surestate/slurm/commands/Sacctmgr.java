@@ -13,7 +13,8 @@ import io.surestate.slurm.account.QosColumns;
 import io.surestate.slurm.batch.JobClassList;
 import io.surestate.slurm.format.AccountingTable;
 import io.surestate.slurm.format.Columns;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.Option;
+import io.surestate.slurm.options.SacctmgrOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Collection;
 import java.util.List;
@@ -27,27 +28,25 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List tenants as accounts, and job classes as QOS: show account, association, user, qos or cluster.",
-            "Options: -n, -p, -P, -s; format=, accounts=, users=, withassoc."
+            "List tenants as accounts, and job classes as QOS: show account, association, user, qos or cluster."
         },
         footer = {"", "Examples:", "  ssctl slurm sacctmgr show association format=Account,User,MaxWall"})
 final class Sacctmgr extends SlurmCommand {
-    static final OptionSyntax SYNTAX =
-            new OptionSyntax("noheader|n parsable|p parsable2|P associations|s immediate|i readonly|r quiet|Q");
 
     private enum Entity {
-        ACCOUNT("account", "Account,Descr%20,Org%20"),
-        ASSOCIATION("account", "Cluster,Account,User,Partition,Share,GrpTRES,MaxWall,QOS"),
-        USER("user", "User,DefaultAccount,Account"),
-        QOS("qos", ""),
-        CLUSTER("cluster", "Cluster");
+        ACCOUNT(SacctmgrOption.ACCOUNT, "Account,Descr%20,Org%20"),
+        ASSOCIATION(SacctmgrOption.ACCOUNT, "Cluster,Account,User,Partition,Share,GrpTRES,MaxWall,QOS"),
+        USER(SacctmgrOption.USER, "User,DefaultAccount,Account"),
+        QOS(SacctmgrOption.QOS, ""),
+        CLUSTER(SacctmgrOption.CLUSTER, "Cluster");
 
         /** A bare name sets this condition. */
-        final String key;
+        @SuppressWarnings("ImmutableEnumChecker") // An option never changes after its declaration.
+        final Option key;
 
         final String format;
 
-        Entity(String key, String format) {
+        Entity(Option key, String format) {
             this.key = key;
             this.format = format;
         }
@@ -67,8 +66,14 @@ final class Sacctmgr extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SacctmgrOption.SYNTAX.mainOptions())
+                + "; format=, accounts=, users=, withassoc.");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
+        SlurmOptions options = SacctmgrOption.SYNTAX.parse(words);
         List<String> operands = options.operands();
         if (operands.size() < 2 || !operands.get(0).matches("(?i)show|list")) {
             throw Values.bad(
@@ -84,12 +89,12 @@ final class Sacctmgr extends SlurmCommand {
                     options,
                     QosColumns.create(),
                     (classes, account) -> QosColumns.rows(classes, account)
-                            .filter(row -> !options.has("qos")
-                                    || options.list("qos").stream()
+                            .filter(row -> !options.has(SacctmgrOption.QOS)
+                                    || options.list(SacctmgrOption.QOS).stream()
                                             .anyMatch(QosColumns.name(row.qos())::equalsIgnoreCase)));
         } else {
             Columns<Association> columns = Association.columns();
-            columns.add("Name", "", columns.get(entity.key).value());
+            columns.add("Name", "", columns.get(entity.key.name()).value());
             show(entity, options, columns, (classes, line) -> Stream.of(line));
         }
         return ExitCode.DONE;
@@ -106,7 +111,7 @@ final class Sacctmgr extends SlurmCommand {
             Columns<T> columns,
             BiFunction<Collection<JobClass>, Association, Stream<T>> rowsOf) {
         Optional<AccountingTable<T>> given =
-                options.get("format").map(format -> new AccountingTable<>(columns, format, options));
+                options.get(SacctmgrOption.FORMAT).map(format -> new AccountingTable<>(columns, format, options));
         try (Session session = connection.open()) {
             Collection<JobClass> classes = JobClassList.of(session).values();
             List<T> rows = associations(session, entity, options, QosColumns.among(classes)).stream()
@@ -119,16 +124,16 @@ final class Sacctmgr extends SlurmCommand {
     }
 
     private List<Association> associations(Session session, Entity entity, SlurmOptions options, List<JobClass> qos) {
-        List<String> clusters = options.list("cluster");
-        if (options.has("cluster")
+        List<String> clusters = options.list(SacctmgrOption.CLUSTER);
+        if (options.has(SacctmgrOption.CLUSTER)
                 && !clusters.contains(ClusterName.DEFAULT)
                 && !clusters.contains(session.status().getMeta().getClusterId())) {
             return List.of();
         }
-        return Association.list(session, context, options.list("user"), false, qos).stream()
+        return Association.list(session, context, options.list(SacctmgrOption.USER), false, qos).stream()
                 .filter(row -> shows(entity, row, options))
-                .filter(row -> !options.has("account")
-                        || options.list("account").stream()
+                .filter(row -> !options.has(SacctmgrOption.ACCOUNT)
+                        || options.list(SacctmgrOption.ACCOUNT).stream()
                                 .map(Names::ofAccount)
                                 .anyMatch(row.account()::equals))
                 .toList();
@@ -138,22 +143,29 @@ final class Sacctmgr extends SlurmCommand {
         String[] parts = word.split("=", 2);
         String key = parts[0].toLowerCase(Locale.ROOT);
         if (parts.length == 1 && key.matches("where|tree|withassoc")) {
-            options.put(key.equals("withassoc") ? "associations" : key, "");
+            if (key.equals("withassoc")) {
+                options.put(SacctmgrOption.ASSOCIATIONS, "");
+            }
         } else if (parts.length == 1 || key.matches("names?")) {
             options.put(entity.key, parts[parts.length - 1]);
-        } else if (key.matches("format|(account|user|cluster)s?")) {
-            options.put(key.replaceFirst("s$", ""), parts[1]);
         } else {
-            throw Values.bad("condition", word, "format, names, accounts, users or clusters");
+            Option condition = switch (key) {
+                case "format" -> SacctmgrOption.FORMAT;
+                case "account", "accounts" -> SacctmgrOption.ACCOUNT;
+                case "user", "users" -> SacctmgrOption.USER;
+                case "cluster", "clusters" -> SacctmgrOption.CLUSTER;
+                default -> throw Values.bad("condition", word, "format, names, accounts, users or clusters");
+            };
+            options.put(condition, parts[1]);
         }
     }
 
     private static boolean shows(Entity entity, Association row, SlurmOptions options) {
-        boolean all = options.has("associations");
+        boolean all = options.has(SacctmgrOption.ASSOCIATIONS);
         boolean home = row.account().equals(row.home());
         return switch (entity) {
             case ACCOUNT -> all || !row.isUser();
-            case ASSOCIATION -> row.isUser() || !options.has("user");
+            case ASSOCIATION -> row.isUser() || !options.has(SacctmgrOption.USER);
             case USER -> row.isUser() && (all || home);
             case QOS, CLUSTER -> !row.isUser() && home;
         };

@@ -10,6 +10,7 @@ import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.step.ExitGuard;
 import io.surestate.slurm.step.Immediate;
@@ -24,14 +25,17 @@ import picocli.CommandLine.Command;
 /** Allocates nodes for a shell or a command. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "Allocate nodes, and run a command or your shell on the first. The job ends with it.",
-            "Options: those of sbatch for resources and times, and --no-shell, --immediate and --bell."
-        },
+        description = {"Allocate nodes, and run a command or your shell on the first. The job ends with it."},
         footer = {"", "Examples:", "  ssctl slurm salloc -N 2 --gpus-per-node 8 -t 60"})
 final class Salloc extends SlurmCommand {
     Salloc(CliContext context, Connection connection) {
         super(context, connection);
+    }
+
+    @Override
+    List<String> describeOptions() {
+        return List.of("Options: those of sbatch for resources and times, and "
+                + SlurmHelp.enumerate(SbatchOptions.SALLOC.mainOptions(), " and ") + ".");
     }
 
     @Override
@@ -45,7 +49,7 @@ final class Salloc extends SlurmCommand {
         SlurmOptions options = SbatchOptions.mergeForSalloc(commandLine, submitter);
         Verbosity log = new Verbosity("salloc", options, context.err());
         log.listOptions();
-        boolean detached = options.has("no-shell");
+        boolean detached = options.has(JobOption.NO_SHELL);
         if (detached) {
             commandLine.requireNoOperands();
         }
@@ -58,7 +62,7 @@ final class Salloc extends SlurmCommand {
         try (Session session = connection.open()) {
             SlurmSubmission submission = new SlurmSubmission(context, session);
             Job job = submission.send(submission.translateAttached(script, options, List.of(), submitter), log);
-            if (options.has("test-only")) {
+            if (options.has(JobOption.TEST_ONLY)) {
                 return ExitCode.DONE;
             }
             AttachedJob attached = new AttachedJob(context, session, log, job);
@@ -73,7 +77,7 @@ final class Salloc extends SlurmCommand {
                     return Immediate.refuse(context, "salloc", "Unable to allocate resources");
                 }
                 log.info("Granted job allocation " + JobNumbers.of(job.getUid()));
-                if (options.has("bell") && !options.has("no-bell") && context.interactive()) {
+                if (options.has(JobOption.BELL) && !options.has(JobOption.NO_BELL) && context.interactive()) {
                     context.out().print('\007');
                     context.out().flush();
                 }

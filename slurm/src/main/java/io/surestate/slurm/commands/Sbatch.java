@@ -14,6 +14,7 @@ import io.surestate.command.input.Values;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.submit.SlurmErrors;
 import io.surestate.slurm.submit.SlurmSubmission;
@@ -26,10 +27,7 @@ import picocli.CommandLine.Command;
 /** Submits a Slurm batch script. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "Submit a script that runs once, on the job's first node.",
-            "Options: -N, -n, -c, --ntasks-per-node, --mem, --mem-per-cpu, --gres, -G, --gpus-per-node, --gpus-per-task, -C, -w, -x, --exclusive, -t, -b, -d, -a, -H, -J, -D, -i, -o, -e, --export, --propagate, --stop-grace, --stall-timeout, --stall-pattern, --attempts, --saves-state, --type, --signal, --requeue, --wrap, --parsable, -W, --test-only and the others in docs/reference/slurm.md."
-        },
+        description = {"Submit a script that runs once, on the job's first node."},
         footer = {
             "",
             "Examples:",
@@ -40,6 +38,12 @@ final class Sbatch extends SlurmCommand {
 
     Sbatch(CliContext context, Connection connection) {
         super(context, connection);
+    }
+
+    @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SbatchOptions.SBATCH.mainOptions())
+                + " and the others in docs/reference/slurm.md.");
     }
 
     @Override
@@ -58,7 +62,7 @@ final class Sbatch extends SlurmCommand {
         SlurmOptions options = SbatchOptions.merge(script, commandLine, submitter);
         Verbosity log = new Verbosity("sbatch", options, context.err());
         log.listOptions();
-        if (options.has("wait")) {
+        if (options.has(JobOption.WAIT)) {
             context.caller().attach();
         }
         try (Session session = connection.open()) {
@@ -67,28 +71,29 @@ final class Sbatch extends SlurmCommand {
                     script, options, commandLine.operands().stream().skip(1).toList(), submitter);
             OutputPaths.check(request.getSpec(), submitter);
             Job job = submission.send(request, log);
-            if (options.has("test-only")) {
+            if (options.has(JobOption.TEST_ONLY)) {
                 return ExitCode.DONE;
             }
-            if (options.has("parsable") || !options.has("quiet")) {
+            if (options.has(JobOption.PARSABLE) || !options.has(JobOption.QUIET)) {
                 context.out()
-                        .println((options.has("parsable") ? "" : "Submitted batch job ") + JobNumbers.of(job.getUid()));
+                        .println((options.has(JobOption.PARSABLE) ? "" : "Submitted batch job ")
+                                + JobNumbers.of(job.getUid()));
                 context.out().flush();
             }
-            return options.has("wait") ? submission.awaitScript(job) : ExitCode.DONE;
+            return options.has(JobOption.WAIT) ? submission.awaitScript(job) : ExitCode.DONE;
         }
     }
 
     private Script script(SlurmOptions commandLine) {
         Optional<String> file = commandLine.operands().stream().findFirst();
-        if (commandLine.has("wrap") && file.isPresent()) {
+        if (commandLine.has(JobOption.WRAP) && file.isPresent()) {
             throw Values.bad("script", file.get(), "none with --wrap");
         }
         if (file.filter(String::isEmpty).isPresent()) {
             throw Values.bad("script", "", "the name of a batch script");
         }
         return commandLine
-                .get("wrap")
+                .get(JobOption.WRAP)
                 .map(command -> Script.of("wrap", "#!/bin/sh\n" + command + "\n"))
                 .orElseGet(() -> {
                     if (file.isPresent()

@@ -29,15 +29,15 @@ import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRequests;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.Option;
+import io.surestate.slurm.options.ScancelOption;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.VariableScope;
 import io.surestate.slurm.submit.SlurmSubmission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -49,32 +49,19 @@ import picocli.CommandLine.Command;
 /** Cancels or signals jobs by id or by filter. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "Cancel or signal jobs and steps by id, or your jobs that match filters.",
-            "Options: -u, --me, -n, -t, -A, -p, -q, -w, -i, -v, -Q, -s, -b, -f."
-        },
+        description = {"Cancel or signal jobs and steps by id, or your jobs that match filters."},
         footer = {"", "Examples:", "  ssctl slurm scancel 17 18_3 '19_[1-5]'", "  ssctl slurm scancel --me -t PENDING"})
 final class Scancel extends SlurmCommand {
 
-    static final OptionSyntax SYNTAX = new OptionSyntax(
-                    "user|u= me name|jobname|n= state|t= account|A= partition|p= qos|q= nodelist|w= interactive|i ctld quiet|Q verbose|v signal|s= batch|b full|f clusters|M=")
-            .keeping("q[uiet] c[lusters]");
-    private static final Map<String, String> VARIABLES = Map.of(
-            "SCANCEL_ACCOUNT",
-            "account",
-            "SCANCEL_NAME",
-            "name",
-            "SCANCEL_PARTITION",
-            "partition",
-            "SCANCEL_QOS",
-            "qos",
-            "SCANCEL_STATE",
-            "state",
-            "SCANCEL_USER",
-            "user");
-    private static final List<String> FILTERS =
-            List.of("user", "me", "name", "state", "account", "partition", "qos", "nodelist");
-    private static final List<String> SWITCHES = List.of("batch", "full", "interactive", "verbose");
+    private static final List<Option> FILTERS = List.of(
+            ScancelOption.USER,
+            ScancelOption.ME,
+            ScancelOption.NAME,
+            ScancelOption.STATE,
+            ScancelOption.ACCOUNT,
+            ScancelOption.PARTITION,
+            ScancelOption.QOS,
+            ScancelOption.NODELIST);
 
     private static final int KILL = 9;
 
@@ -88,17 +75,24 @@ final class Scancel extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", ScancelOption.SYNTAX.mainOptions()) + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
-        options.addDefaults(context.environment(), VARIABLES);
-        SWITCHES.stream()
-                .filter(name -> context.environment()
-                        .getOrDefault("SCANCEL_" + name.toUpperCase(Locale.ROOT), "")
-                        .matches("(?i)t|true"))
-                .forEach(name -> options.put(name, ""));
-        options.get("signal").filter(name -> Signals.number(name).isEmpty()).ifPresent(name -> {
-            throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
+        SlurmOptions options = ScancelOption.SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VariableScope.COMMAND);
+        options.syntax().variables(VariableScope.TRUE_OR_FALSE).forEach((variable, option) -> {
+            if (context.environment().getOrDefault(variable, "").matches("(?i)t|true")) {
+                options.put(option, "");
+            }
         });
+        options.get(ScancelOption.SIGNAL)
+                .filter(name -> Signals.number(name).isEmpty())
+                .ifPresent(name -> {
+                    throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
+                });
         List<StepId> named = StepId.all(options.operands());
         List<StepId> steps = named.stream().filter(StepId::isNumbered).toList();
         List<String> ids = named.stream()
@@ -106,17 +100,17 @@ final class Scancel extends SlurmCommand {
                 .map(StepId::job)
                 .distinct()
                 .toList();
-        List<String> filters = FILTERS.stream().filter(options::has).toList();
+        List<Option> filters = FILTERS.stream().filter(options::has).toList();
         if (named.isEmpty() && filters.isEmpty()) {
             throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
         }
         // Unlike in Slurm, the role user may cancel the jobs of colleagues.
-        if (ids.isEmpty() && !options.has("user")) {
-            options.put("me", "");
+        if (ids.isEmpty() && !options.has(ScancelOption.USER)) {
+            options.put(ScancelOption.ME, "");
         }
         CancelDialog dialog = new CancelDialog(context, options);
         if (!steps.isEmpty()) {
-            filters.forEach(name -> options.refuse(name, "no filter beside the id of a step"));
+            filters.forEach(option -> options.refuse(option, "no filter beside the id of a step"));
             cancelSteps(steps, options, dialog);
             if (ids.isEmpty()) {
                 return ExitCode.DONE;
@@ -126,7 +120,7 @@ final class Scancel extends SlurmCommand {
             ClusterQueries cluster = new ClusterQueries(session, context);
             JobSelection selection = new JobSelection(cluster, options);
             selection.filter().checkNodes(warning -> {
-                if (!options.has("quiet")) {
+                if (!options.has(ScancelOption.QUIET)) {
                     context.err().println("scancel: warning: " + warning);
                 }
             });
@@ -144,7 +138,7 @@ final class Scancel extends SlurmCommand {
                 Stream<Job> confirmed = withoutCovered(targets, options).stream()
                         .filter(job -> dialog.cancels(new JobRecord(job, "", cluster)));
                 JobBatches batches = new JobBatches(session);
-                if (!options.has("interactive") && batches.suits(targets.size())) {
+                if (!options.has(ScancelOption.INTERACTIVE) && batches.suits(targets.size())) {
                     batches.cancel(confirmed.toList(), "scancel");
                 } else {
                     SlurmSubmission submission = new SlurmSubmission(context, session);
@@ -190,7 +184,7 @@ final class Scancel extends SlurmCommand {
     private void cancelSteps(List<StepId> steps, SlurmOptions options, CancelDialog dialog) {
         StepLookup.prepare(context);
         Optional<Integer> signal =
-                options.get("signal").flatMap(Signals::number).filter(number -> number != KILL);
+                options.get(ScancelOption.SIGNAL).flatMap(Signals::number).filter(number -> number != KILL);
         List<String> unknown = new ArrayList<>();
         for (StepId step : steps) {
             if (!dialog.signals(step, signal)) {
@@ -203,14 +197,14 @@ final class Scancel extends SlurmCommand {
                 unknown.add(step.toString());
             }
         }
-        if (!unknown.isEmpty() && !options.has("quiet")) {
+        if (!unknown.isEmpty() && !options.has(ScancelOption.QUIET)) {
             throw JobSelection.invalidId(String.join(",", unknown));
         }
     }
 
     /** Returns the signal to send, or empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */
     private static OptionalInt signal(SlurmOptions options, ClusterQueries cluster) {
-        return options.get("signal")
+        return options.get(ScancelOption.SIGNAL)
                 .filter(name -> !name.matches("(?i)(SIG)?KILL|9"))
                 .filter(name ->
                         !name.matches("(?i)(SIG)?TERM|15") || cluster.mode().sendsTermAsSignal())
@@ -222,7 +216,7 @@ final class Scancel extends SlurmCommand {
     private static List<Job> withoutCovered(List<Job> targets, SlurmOptions options) {
         Set<String> uids = targets.stream().map(Job::getUid).collect(Collectors.toSet());
         return targets.stream()
-                .filter(job -> !options.has("interactive")
+                .filter(job -> !options.has(ScancelOption.INTERACTIVE)
                         || !uids.contains(job.getElement().getArrayUid()))
                 .toList();
     }
@@ -230,11 +224,11 @@ final class Scancel extends SlurmCommand {
     /** In strict mode, as in Slurm, it is no failure to cancel a job that does not exist. */
     private static void reportUnknown(
             List<String> ids, boolean plainCancel, SlurmOptions options, ClusterQueries cluster, CancelDialog dialog) {
-        if (ids.isEmpty() || options.has("quiet")) {
+        if (ids.isEmpty() || options.has(ScancelOption.QUIET)) {
             return;
         }
         if (!plainCancel
-                || options.has("interactive")
+                || options.has(ScancelOption.INTERACTIVE)
                 || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))
                 || !cluster.mode().ignoresCancelOfUnknownJob()) {
             throw JobSelection.invalidId(NameLists.of(ids).replace(", ", ","));
@@ -253,8 +247,11 @@ final class Scancel extends SlurmCommand {
                 .setHeader(JobControl.header(session, job.getTenant()))
                 .setJob(job.getUid())
                 .setSignal(signal);
-        if (options.has("full") || options.has("batch")) {
-            request.setTarget(options.has("full") ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
+        if (options.has(ScancelOption.FULL) || options.has(ScancelOption.BATCH)) {
+            request.setTarget(
+                    options.has(ScancelOption.FULL)
+                            ? SignalTarget.SIGNAL_TARGET_ALL
+                            : SignalTarget.SIGNAL_TARGET_SCRIPT);
         }
         return session.call(JobsGrpc.getSignalJobMethod(), request.build());
     }
@@ -267,8 +264,8 @@ final class Scancel extends SlurmCommand {
     private static List<Job> targets(
             List<Job> jobs, boolean named, SlurmOptions options, JobSelection selection, ClusterQueries cluster) {
         Predicate<JobRecord> filter = selection.filter().all();
-        boolean byElement = options.has("state") || options.has("nodelist");
-        options.put("array", "");
+        boolean byElement = options.has(ScancelOption.STATE) || options.has(ScancelOption.NODELIST);
+        options.put(ScancelOption.ARRAY, "");
         return jobs.stream()
                 .sorted(Comparator.comparing(Job::getUid).reversed())
                 .flatMap(job -> {

@@ -44,7 +44,7 @@ import io.surestate.slurm.node.NodeFacts;
 import io.surestate.slurm.node.NodeJson;
 import io.surestate.slurm.node.NodeRow;
 import io.surestate.slurm.node.Partitions;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.ScontrolOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Comparator;
 import java.util.List;
@@ -60,8 +60,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Show and change jobs and nodes. Without a command, it reads commands from standard input.",
-            "Commands: show, update, hold, release, requeue, requeuehold, top, write batch_script, pidinfo, listpids, ping, version, help.",
-            "Options: -o for one line per record, -d for a job's cores and devices, -v, and --json for ping and most of show."
+            "Commands: show, update, hold, release, requeue, requeuehold, top, write batch_script, pidinfo, listpids, ping, version, help."
         },
         footer = {
             "",
@@ -74,8 +73,6 @@ import picocli.CommandLine.Command;
         })
 final class Scontrol extends SlurmCommand {
 
-    static final OptionSyntax SYNTAX =
-            new OptionSyntax("oneliner|o details|d all|a quiet|Q verbose|v future|F json local clusters|cluster|M=");
     private static final String HELP = """
             Usage: scontrol [-o] [-d] [-v] [--json] [COMMAND]
               show job|step|node|partition|reservation|topology|licenses [NAME]
@@ -105,8 +102,13 @@ final class Scontrol extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + SlurmHelp.enumerate(ScontrolOption.SYNTAX.mainOptions(), ", and ") + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
+        SlurmOptions options = ScontrolOption.SYNTAX.parse(words);
         if (options.operands().isEmpty()) {
             return new ScontrolShell(context, options).run(command -> execute(command, options));
         }
@@ -123,7 +125,7 @@ final class Scontrol extends SlurmCommand {
         String subject = operands.stream().skip(verbs).collect(Collectors.joining(","));
         List<String> arguments = words.stream().skip(verbs).toList();
         JobControl control = new JobControl(context, connection);
-        if (options.has("json")
+        if (options.has(ScontrolOption.JSON)
                 && !command.matches(
                         "ping|show (jobs?|jobid|steps?|nodes?|part(itions?)?|res(ervations?)?|lic(enses?)?)")) {
             throw Values.bad(
@@ -203,7 +205,7 @@ final class Scontrol extends SlurmCommand {
                 && cluster.mode().forgetsRemovedElements()) {
             throw JobSelection.invalidId(ids);
         }
-        if (options.has("json")) {
+        if (options.has(ScontrolOption.JSON)) {
             JobJson.printQueue(
                     "scontrol",
                     cluster.clusterName(),
@@ -236,7 +238,7 @@ final class Scontrol extends SlurmCommand {
                         ? JobSelection.invalidId(list)
                         : CliException.refused("NOT_FOUND: Job step " + list + " not found");
             }
-            if (options.has("json")) {
+            if (options.has(ScontrolOption.JSON)) {
                 printJson(
                         session,
                         "steps",
@@ -261,7 +263,7 @@ final class Scontrol extends SlurmCommand {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
         NodeFacts facts = new NodeFacts(session, context.environment());
-        if (options.has("json")) {
+        if (options.has(ScontrolOption.JSON)) {
             Columns<NodeRow> columns = NodeColumns.create(times());
             SlurmJson.print(
                     "scontrol",
@@ -276,7 +278,7 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void showPartitions(Session session, String named, SlurmOptions options) {
-        if (options.has("json")) {
+        if (options.has(ScontrolOption.JSON)) {
             List<SlurmJson> found = ClusterJson.partitions(Partitions.of(session), NodeLists.all(session), named);
             printJson(session, "partitions", found.stream());
             return;
@@ -294,7 +296,7 @@ final class Scontrol extends SlurmCommand {
                 .stream()
                 .filter(one -> named.isEmpty() || one.getName().equals(named))
                 .toList();
-        if (options.has("json")) {
+        if (options.has(ScontrolOption.JSON)) {
             printJson(session, "reservations", found.stream().map(ClusterJson::reservation));
             return;
         }
@@ -313,7 +315,7 @@ final class Scontrol extends SlurmCommand {
         List<License> licenses = License.all(status).stream()
                 .filter(license -> named.isEmpty() || license.name().equals(named.replace('@', '.')))
                 .toList();
-        if (options.has("json")) {
+        if (options.has(ScontrolOption.JSON)) {
             SlurmJson.print(
                     "scontrol",
                     ClusterName.of(status.getMeta(), context.environment()),
@@ -325,14 +327,14 @@ final class Scontrol extends SlurmCommand {
         } else if (licenses.isEmpty()) {
             context.out().println("No licenses configured in Slurm.");
         } else {
-            licenses.forEach(license ->
-                    context.out().println(String.join(options.has("oneliner") ? " " : "\n    ", license.lines())));
+            licenses.forEach(license -> context.out()
+                    .println(String.join(options.has(ScontrolOption.ONELINER) ? " " : "\n    ", license.lines())));
         }
     }
 
     private void ping(Session session, SlurmOptions options) {
         String leader = session.status().getLeaderId();
-        if (options.has("json")) {
+        if (options.has(ScontrolOption.JSON)) {
             SlurmJson ping = new SlurmJson()
                     .put("hostname", leader)
                     .put("pinged", "UP")
@@ -354,7 +356,7 @@ final class Scontrol extends SlurmCommand {
 
     /** With {@code -v}, this prints when the cluster's state last changed. */
     private void printHeading(Session session, int records, SlurmOptions options) {
-        if (options.has("verbose") && !options.has("quiet")) {
+        if (options.has(ScontrolOption.VERBOSE) && !options.has(ScontrolOption.QUIET)) {
             ClusterMeta meta = session.status().getMeta();
             Object time = times().at(meta.getTimeMillis() + meta.getWallOffsetMillis(), "Unknown");
             context.out().println("last_update_time=" + time + ", records=" + records);
@@ -373,7 +375,7 @@ final class Scontrol extends SlurmCommand {
     private void print(Stream<String> lines, SlurmOptions options) {
         context.out()
                 .println(
-                        options.has("oneliner")
+                        options.has(ScontrolOption.ONELINER)
                                 ? String.join(" ", lines.toList())
                                 : String.join("\n   ", lines.toList()) + "\n");
     }

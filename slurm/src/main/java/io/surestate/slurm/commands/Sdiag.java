@@ -10,7 +10,7 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SdiagOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.report.SchedulerReport;
 import java.util.List;
@@ -19,21 +19,22 @@ import picocli.CommandLine.Command;
 /** Shows what the leader has counted, in the forms of Slurm's sdiag. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "Show the jobs and scheduler cycles that the leader has counted since it was elected.",
-            "Options: --json."
-        },
+        description = {"Show the jobs and scheduler cycles that the leader has counted since it was elected."},
         footer = {"", "Example:", "  ssctl slurm sdiag"})
 final class Sdiag extends SlurmCommand {
-    static final OptionSyntax SYNTAX = new OptionSyntax("all|a cluster|M= json");
 
     Sdiag(CliContext context, Connection connection) {
         super(context, connection);
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SdiagOption.SYNTAX.mainOptions()) + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
+        SlurmOptions options = SdiagOption.SYNTAX.parse(words);
         options.requireNoOperands();
         try (Session session = connection.open()) {
             GetQueueResponse queue = session.call(
@@ -47,7 +48,7 @@ final class Sdiag extends SlurmCommand {
                     queue.getStatistics(),
                     status,
                     context.time().instant().atZone(context.caller().zone()));
-            if (options.has("json")) {
+            if (options.has(SdiagOption.JSON)) {
                 report.json().print("sdiag", ClusterName.of(status.getMeta(), context.environment()), context.out());
             } else {
                 context.out().print(report.text());

@@ -12,7 +12,7 @@ import io.surestate.slurm.format.Tres;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.MeasuredJob;
 import io.surestate.slurm.job.TresUsage;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SeffOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +27,19 @@ import picocli.CommandLine.Command;
         description = {"Compare the CPU time, memory and GPUs that a job used with what it held."},
         footer = {"", "Examples:", "  ssctl slurm seff 17"})
 final class Seff extends SlurmCommand {
-    static final OptionSyntax SYNTAX = new OptionSyntax("debug|d");
 
     Seff(CliContext context, Connection connection) {
         super(context, connection);
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of();
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
+        SlurmOptions options = SeffOption.SYNTAX.parse(words);
         if (options.operands().size() != 1) {
             throw Values.bad("job", String.join(" ", options.operands()), "one job id");
         }

@@ -18,8 +18,9 @@ import io.surestate.slurm.node.NodeFacts;
 import io.surestate.slurm.node.NodeJson;
 import io.surestate.slurm.node.NodeRow;
 import io.surestate.slurm.node.Partitions;
-import io.surestate.slurm.options.OptionSyntax;
+import io.surestate.slurm.options.SinfoOption;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.VariableScope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,15 +36,10 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List nodes by partition and state. Without job classes, each node pool is a partition, and the other nodes are in all.",
-            "Options: -N, -l, -s, -R, -T, -n, -p, -t, -d, -r, -h, -o, -O, -S, -i, -v, --json."
+            "List nodes by partition and state. Without job classes, each node pool is a partition, and the other nodes are in all."
         },
         footer = {"", "Examples:", "  ssctl slurm sinfo -Nl", "  ssctl slurm sinfo -o '%%n %%G %%C'"})
 final class Sinfo extends SlurmCommand {
-
-    static final OptionSyntax SYNTAX = new OptionSyntax(
-            "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json clusters|cluster|M= dead|d responding|r reservation|T"
-                    + Listing.OPTIONS);
 
     /** These are Slurm's node states. No node has some of them, but scripts filter by them. */
     private static final List<String> STATES = Values.list("""
@@ -57,21 +53,27 @@ final class Sinfo extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SinfoOption.SYNTAX.mainOptions()) + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
+        SlurmOptions options = SinfoOption.SYNTAX.parse(words);
         options.requireNoOperands();
-        options.addDefaults(context.environment(), Map.of("SINFO_SORT", "sort", "SINFO_PARTITION", "partition"));
-        if (Stream.of("list-reasons", "summarize", "Node", "long").noneMatch(options::has)) {
-            options.addDefaults(context.environment(), Map.of("SINFO_FORMAT", "format"));
+        options.addDefaults(context.environment(), VariableScope.COMMAND);
+        if (Stream.of(SinfoOption.LIST_REASONS, SinfoOption.SUMMARIZE, SinfoOption.BY_NODE, SinfoOption.LONG)
+                .noneMatch(options::has)) {
+            options.addDefaults(context.environment(), VariableScope.DEFAULT_FORMAT);
         }
         Predicate<NodeLists.Entry> wanted = filter(options);
         Columns<NodeRow> columns = NodeColumns.create(times());
-        Optional<RowFormat<NodeRow>> given = options.has("format") || options.has("Format")
+        Optional<RowFormat<NodeRow>> given = options.has(SinfoOption.FORMAT) || options.has(SinfoOption.FORMAT_BY_NAME)
                 ? Optional.of(new RowFormat<>(columns, options, ""))
                 : Optional.empty();
         Listing listing = new Listing(context, connection, options);
         listing.run(session -> {
-            if (options.has("reservation")) {
+            if (options.has(SinfoOption.RESERVATION)) {
                 printReservations(session, options);
                 return;
             }
@@ -94,7 +96,13 @@ final class Sinfo extends SlurmCommand {
     }
 
     private static boolean showsEmptyPartitions(SlurmOptions options, RowFormat<NodeRow> format) {
-        return Stream.of("Node", "nodes", "states", "dead", "list-reasons", "json")
+        return Stream.of(
+                                SinfoOption.BY_NODE,
+                                SinfoOption.NODES,
+                                SinfoOption.STATES,
+                                SinfoOption.DEAD,
+                                SinfoOption.LIST_REASONS,
+                                SinfoOption.JSON)
                         .noneMatch(options::has)
                 && format.columns().stream().anyMatch(column -> column.heading().equals("PARTITION"));
     }
@@ -106,19 +114,19 @@ final class Sinfo extends SlurmCommand {
             Columns<NodeRow> columns,
             RowFormat<NodeRow> format,
             SlurmOptions options) {
-        List<Columns.Column<NodeRow>> common = options.has("json")
+        List<Columns.Column<NodeRow>> common = options.has(SinfoOption.JSON)
                 ? NodeJson.COMMON.stream().map(columns::get).toList()
                 : format.columns().stream()
                         .filter(column -> !NodeColumns.isTotal(column))
                         .toList();
         // The nodes are keyed by name, so that a line without a partition counts a node of several partitions once.
         Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
-        boolean byPartition = facts.partitions().areClasses() && !options.has("Node");
+        boolean byPartition = facts.partitions().areClasses() && !options.has(SinfoOption.BY_NODE);
         for (NodeRow single : columns.sort(
                 nodes.map(node -> new NodeRow(node, facts)).toList(), byPartition ? List.of("R", "n") : List.of("n"))) {
             String name = single.first().node().getName();
             List<String> key = Stream.concat(
-                            Stream.of(options.has("Node") ? name : ""),
+                            Stream.of(options.has(SinfoOption.BY_NODE) ? name : ""),
                             common.stream().map(column -> column.text(single)))
                     .toList();
             rows.computeIfAbsent(key, absent -> new LinkedHashMap<>()).putIfAbsent(name, single.first());
@@ -134,8 +142,8 @@ final class Sinfo extends SlurmCommand {
             Columns<NodeRow> columns,
             RowFormat<NodeRow> format,
             SlurmOptions options) {
-        List<NodeRow> sorted = columns.sort(rows, options.list("sort"));
-        if (options.has("json")) {
+        List<NodeRow> sorted = columns.sort(rows, options.list(SinfoOption.SORT));
+        if (options.has(SinfoOption.JSON)) {
             SlurmJson.print(
                     "sinfo",
                     facts.clusterName(),
@@ -143,7 +151,7 @@ final class Sinfo extends SlurmCommand {
                     sorted.stream().map(row -> NodeJson.of(row, columns)),
                     context.out());
         } else {
-            format.print(sorted, !options.has("noheader"), context.out());
+            format.print(sorted, !options.has(SinfoOption.NOHEADER), context.out());
         }
     }
 
@@ -156,23 +164,24 @@ final class Sinfo extends SlurmCommand {
                         times(),
                         context.time().millis())
                 .stream()
-                .skip(options.has("noheader") ? 1 : 0)
+                .skip(options.has(SinfoOption.NOHEADER) ? 1 : 0)
                 .forEach(context.out()::println);
     }
 
     private Predicate<NodeLists.Entry> filter(SlurmOptions options) {
-        Set<String> names = Set.copyOf(options.readingFilesOf(context.caller()).hosts("nodes"));
-        List<String> states = options.get("states", Sinfo::states).orElse(List.of("all"));
+        Set<String> names = Set.copyOf(options.readingFilesOf(context.caller()).hosts(SinfoOption.NODES));
+        List<String> states = options.get(SinfoOption.STATES, Sinfo::states).orElse(List.of("all"));
         return entry -> (names.isEmpty() || names.contains(entry.node().getName()))
-                && !options.has(NodeColumns.state(entry).equals("down") ? "responding" : "dead")
-                && (!options.has("list-reasons") || NodeColumns.reason(entry).isPresent())
+                && !options.has(NodeColumns.state(entry).equals("down") ? SinfoOption.RESPONDING : SinfoOption.DEAD)
+                && (!options.has(SinfoOption.LIST_REASONS)
+                        || NodeColumns.reason(entry).isPresent())
                 && states.stream().anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state)));
     }
 
     /** As in sbatch, a name that is no pool has no effect in a cluster without classes. */
     private static Stream<NodeLists.Entry> inPartitions(
             List<NodeLists.Entry> nodes, Partitions partitions, SlurmOptions options) {
-        List<String> named = options.list("partition");
+        List<String> named = options.list(SinfoOption.PARTITION);
         Predicate<NodeLists.Entry> isNamed =
                 entry -> partitions.namesOf(entry).stream().anyMatch(named::contains);
         boolean all = named.isEmpty()
@@ -209,20 +218,20 @@ final class Sinfo extends SlurmCommand {
                         nodes.stream().map(partitions::rules))
                 .mapToInt(rules -> rules.getName().length() + (rules.getIsDefault() ? 1 : 0))
                 .reduce("PARTITION".length(), Math::max);
-        if (options.has("list-reasons")) {
+        if (options.has(SinfoOption.LIST_REASONS)) {
             return asSlurm ? "%20E %12U %19H %6t %N" : "%20E %9u %19H %N";
         }
-        if (options.has("summarize")) {
+        if (options.has(SinfoOption.SUMMARIZE)) {
             return "%" + partition + "P %.5a %.10l %.16F %N";
         }
-        if (options.has("Node")) {
+        if (options.has(SinfoOption.BY_NODE)) {
             int name = nodes.stream()
                     .mapToInt(entry -> entry.node().getName().length())
                     .reduce("NODELIST".length(), Math::max);
             String more = asSlurm ? "%.11T %.4c %.8z %.8m %.8d %.6w %.8f %20E" : "%.11T %.4c %.8m %.8f %20E";
-            return "%" + (name + 1) + "N %.6D %." + partition + "P " + (options.has("long") ? more : "%6t");
+            return "%" + (name + 1) + "N %.6D %." + partition + "P " + (options.has(SinfoOption.LONG) ? more : "%6t");
         }
         return "%" + partition + "P %.5a %.10l " + (asSlurm ? "%.10s %.4r %.8h %.10g " : "")
-                + (options.has("long") ? "%.6D %.11T %N" : "%.6D %.6t %N");
+                + (options.has(SinfoOption.LONG) ? "%.6D %.11T %N" : "%.6D %.6t %N");
     }
 }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -98,14 +99,30 @@ abstract class SlurmCommand implements Callable<Integer> {
             context.out()
                     .println(
                             request.asksForHelp()
-                                    ? SlurmHelp.help(
-                                            name,
-                                            getClass().getAnnotation(CommandLine.Command.class),
-                                            request.options())
+                                    ? SlurmHelp.help(name, description(), List.of(about().footer()), request.options())
                                     : SlurmHelp.usage(name, request.options()));
             return ExitCode.DONE;
         }
     }
+
+    /** Returns the command as picocli needs it, with the whole description. */
+    final CommandSpec spec() {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(this);
+        spec.usageMessage().description(description().toArray(String[]::new));
+        return spec;
+    }
+
+    private CommandLine.Command about() {
+        return getClass().getAnnotation(CommandLine.Command.class);
+    }
+
+    private List<String> description() {
+        return Stream.concat(Stream.of(about().description()), describeOptions().stream())
+                .toList();
+    }
+
+    /** Returns the last lines of the description, which name the main options. */
+    abstract List<String> describeOptions();
 
     abstract int run(List<String> words);
 }

@@ -13,9 +13,16 @@ import java.util.function.Supplier;
 public final class SlurmCommands {
     private SlurmCommands() {}
 
-    /** Returns the commands by name. */
+    /** Returns the commands by name, for picocli. */
     public static Map<String, Supplier<Object>> all(CliContext context, Connection connection) {
-        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        Map<String, Supplier<Object>> specs = new LinkedHashMap<>();
+        byName(context, connection)
+                .forEach((name, maker) -> specs.put(name, () -> maker.get().spec()));
+        return specs;
+    }
+
+    private static Map<String, Supplier<SlurmCommand>> byName(CliContext context, Connection connection) {
+        Map<String, Supplier<SlurmCommand>> commands = new LinkedHashMap<>();
         commands.put("sbatch", () -> new Sbatch(context, connection));
         commands.put("srun", () -> new Srun(context, connection));
         commands.put("salloc", () -> new Salloc(context, connection));
@@ -45,10 +52,11 @@ public final class SlurmCommands {
         if (rest.stream().anyMatch(word -> word.startsWith("@"))) {
             return Optional.empty();
         }
-        return Optional.ofNullable(all(context, connection).get(words.get(1))).map(maker -> {
-            SlurmCommand command = (SlurmCommand) maker.get();
-            command.setArguments(rest);
-            return command::call;
-        });
+        return Optional.ofNullable(byName(context, connection).get(words.get(1)))
+                .map(maker -> {
+                    SlurmCommand command = maker.get();
+                    command.setArguments(rest);
+                    return command::call;
+                });
     }
 }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine.Command;
 
 /** Writes the answers to {@code --usage} and {@code --help}, which name only what the command itself takes. Pure. */
 final class SlurmHelp {
@@ -26,10 +25,10 @@ final class SlurmHelp {
         return folded("Usage: " + name + " " + synopsis, "    ") + OPERANDS.getOrDefault(name, "");
     }
 
-    static String help(String name, Command about, List<String> options) {
+    static String help(String name, List<String> description, List<String> footer, List<String> options) {
         return Stream.of(
                         Stream.of("Usage: " + name + " [OPTIONS]" + OPERANDS.getOrDefault(name, "")),
-                        Stream.of(about.description()).map(line -> folded(line.formatted(), "")),
+                        description.stream().map(line -> folded(line.formatted(), "")),
                         Stream.of(
                                 "",
                                 "All options that it takes:",
@@ -41,9 +40,15 @@ final class SlurmHelp {
                                 "  -V, --version  Show the version.",
                                 "",
                                 "Variables such as SSCTL_SERVER choose the cluster. So do the options of ssctl, before the word slurm."),
-                        Stream.of(about.footer()).map(line -> line.formatted().replace("ssctl slurm ", "")))
+                        footer.stream().map(line -> line.formatted().replace("ssctl slurm ", "")))
                 .flatMap(lines -> lines)
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Joins at least two items with commas, and the last one with this conjunction. */
+    static String enumerate(List<String> items, String conjunction) {
+        int last = items.size() - 1;
+        return String.join(", ", items.subList(0, last)) + conjunction + items.get(last);
     }
 
     private static String folded(String text, String indent) {

@@ -26,8 +26,9 @@ import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRow;
-import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SqueueOption;
+import io.surestate.slurm.options.VariableScope;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,36 +41,10 @@ import picocli.CommandLine.Command;
 /** Lists live jobs as Slurm does. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "List pending and running jobs.",
-            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, -s, --start, --json, --only-job-state."
-        },
+        description = {"List pending and running jobs."},
         footer = {"", "Examples:", "  ssctl slurm squeue --me", "  ssctl slurm squeue -h -j 17 -o '%%i %%T'"})
 final class Squeue extends SlurmCommand {
 
-    static final OptionSyntax SYNTAX = new OptionSyntax(
-                    "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json only-job-state qos|q= clusters|cluster|M= licenses|L="
-                            + Listing.OPTIONS)
-            .keeping("j[obs]");
-    private static final Map<String, String> VARIABLES = Map.of(
-            "SQUEUE_ACCOUNT",
-            "account",
-            "SQUEUE_ARRAY",
-            "array",
-            "SQUEUE_NAMES",
-            "name",
-            "SQUEUE_PARTITION",
-            "partition",
-            "SQUEUE_QOS",
-            "qos",
-            "SQUEUE_LICENSES",
-            "licenses",
-            "SQUEUE_SORT",
-            "sort",
-            "SQUEUE_STATES",
-            "state",
-            "SQUEUE_USERS",
-            "user");
     private static final String SHORT = "%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R";
     private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
     private static final String STEPS = "%.15i %.8j %.9P %.8u %.9M %N";
@@ -80,16 +55,21 @@ final class Squeue extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SqueueOption.SYNTAX.mainOptions()) + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
-        options.addDefaults(context.environment(), VARIABLES);
-        if (!options.has("long") && !options.has("start")) {
-            options.addDefaults(context.environment(), Map.of("SQUEUE_FORMAT", "format", "SQUEUE_FORMAT2", "Format"));
+        SlurmOptions options = SqueueOption.SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VariableScope.COMMAND);
+        if (!options.has(SqueueOption.LONG) && !options.has(SqueueOption.START)) {
+            options.addDefaults(context.environment(), VariableScope.DEFAULT_FORMAT);
         }
-        if (!options.has("state")) {
-            options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
+        if (!options.has(SqueueOption.STATE)) {
+            options.put(SqueueOption.STATE, options.has(SqueueOption.START) ? "PD" : "PD,R,CG,RQ");
         }
-        if (options.has("steps")) {
+        if (options.has(SqueueOption.STEPS)) {
             return listSteps(options);
         }
         AtomicLong now = new AtomicLong();
@@ -97,14 +77,15 @@ final class Squeue extends SlurmCommand {
         Columns<JobRecord> columns =
                 JobColumns.ofQueue(options, times(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
         RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
-        List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
-                .toList());
-        boolean finishedToo =
-                options.get("state", SlurmState::parse).orElseThrow().stream().anyMatch(SlurmState::isFinal);
+        List<String> ids =
+                JobSelection.ids(Stream.concat(options.get(SqueueOption.JOBS).stream(), options.operands().stream())
+                        .toList());
+        boolean finishedToo = options.get(SqueueOption.STATE, SlurmState::parse).orElseThrow().stream()
+                .anyMatch(SlurmState::isFinal);
         new Listing(context, connection, options).run(session -> {
             now.set(context.time().millis());
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
-            if (options.has("Format")) {
+            if (options.has(SqueueOption.FORMAT_BY_NAME)) {
                 cluster.jobs().includeVariables(RequestColumns.VARIABLES);
             }
             JobSelection selection = new JobSelection(cluster, options);
@@ -114,23 +95,26 @@ final class Squeue extends SlurmCommand {
                     .toList();
             Supplier<JobFilter.Builder> filter = () ->
                     selection.inPresentState().setStartMillis(now.get() - SlurmConfig.FINISHED_AGE_MAX.toMillis());
-            if (ids.isEmpty() && Stream.of("sort", "start", "json").noneMatch(options::has)) {
+            if (ids.isEmpty()
+                    && Stream.of(SqueueOption.SORT, SqueueOption.START, SqueueOption.JSON)
+                            .noneMatch(options::has)) {
                 new QueuePrinter(cluster.jobs(), lines, format, context.out())
-                        .print(filter.get(), finishedToo, !options.has("noheader"));
+                        .print(filter.get(), finishedToo, !options.has(SqueueOption.NOHEADER));
                 return;
             }
             List<Job> jobs = ids.isEmpty()
                     ? cluster.jobs().list(filter.get(), finishedToo)
                     : byId(selection, ids, finishedToo, options);
-            if (options.has("start")) {
+            if (options.has(SqueueOption.START)) {
                 addExpectedStarts(session, expectedStarts);
             }
             List<JobRecord> rows = columns.sort(
-                    lines.apply(jobs), Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
-            if (options.has("json")) {
+                    lines.apply(jobs),
+                    Values.list(options.get(SqueueOption.SORT).orElse(options.has(SqueueOption.START) ? "S" : "t")));
+            if (options.has(SqueueOption.JSON)) {
                 JobJson.printQueue("squeue", cluster.clusterName(), rows, columns, context.out());
             } else {
-                format.print(rows, !options.has("noheader"), context.out());
+                format.print(rows, !options.has(SqueueOption.NOHEADER), context.out());
             }
         });
         return ExitCode.DONE;
@@ -138,16 +122,19 @@ final class Squeue extends SlurmCommand {
 
     /** As in Slurm, an unknown id is no error with {@code --only-job-state}. */
     private static List<Job> byId(JobSelection selection, List<String> ids, boolean finishedToo, SlurmOptions options) {
-        return options.has("only-job-state") ? selection.byId(ids, finishedToo) : selection.require(ids, finishedToo);
+        return options.has(SqueueOption.ONLY_JOB_STATE)
+                ? selection.byId(ids, finishedToo)
+                : selection.require(ids, finishedToo);
     }
 
     private int listSteps(SlurmOptions options) {
         StepLookup.prepare(context);
-        options.refuse("json", "none with --steps");
+        options.refuse(SqueueOption.JSON, "none with --steps");
         Columns<StepRow> columns = StepRow.columns(times(), context.time()::millis, false);
         RowFormat<StepRow> format = new RowFormat<>(columns, options, STEPS);
         List<StepId> ids = StepId.all(Stream.concat(
-                        Stream.of("steps", "jobs").flatMap(name -> options.get(name).stream()),
+                        Stream.of(SqueueOption.STEPS, SqueueOption.JOBS)
+                                .flatMap(option -> options.get(option).stream()),
                         options.operands().stream())
                 .toList());
         new Listing(context, connection, options).run(session -> {
@@ -155,8 +142,9 @@ final class Squeue extends SlurmCommand {
             new OptionFilter(cluster, options).checkNodes(this::warn);
             List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
             format.print(
-                    columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))),
-                    !options.has("noheader"),
+                    columns.sort(
+                            rows, Values.list(options.get(SqueueOption.SORT).orElse("P,i"))),
+                    !options.has(SqueueOption.NOHEADER),
                     context.out());
         });
         return ExitCode.DONE;
@@ -167,20 +155,20 @@ final class Squeue extends SlurmCommand {
     }
 
     private static boolean hasLicense(JobRecord row, SlurmOptions options) {
-        return !options.has("licenses")
+        return !options.has(SqueueOption.LICENSES)
                 || row.group().getResources().getCountablesList().stream()
-                        .anyMatch(amount -> options.list("licenses").stream()
+                        .anyMatch(amount -> options.list(SqueueOption.LICENSES).stream()
                                 .anyMatch(name -> amount.getName().equals("licenses/" + name.replace('@', '.'))));
     }
 
     private String defaultFormat(SlurmOptions options) {
-        if (options.has("only-job-state")) {
+        if (options.has(SqueueOption.ONLY_JOB_STATE)) {
             return "%.18i %.2t";
         }
-        if (options.has("start")) {
+        if (options.has(SqueueOption.START)) {
             return START;
         }
-        return options.has("long") ? LONG : SHORT;
+        return options.has(SqueueOption.LONG) ? LONG : SHORT;
     }
 
     private static void addExpectedStarts(Session session, Map<String, Long> byUid) {

@@ -14,8 +14,9 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.UsageSums;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SreportOption;
+import io.surestate.slurm.options.VariableScope;
 import io.surestate.slurm.report.ReportRequest;
 import io.surestate.slurm.report.UsageReport;
 import java.util.Collections;
@@ -29,8 +30,7 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "Report usage: cluster Utilization, AccountUtilizationByUser or UserUtilizationByAccount, or user TopUsage.",
-            "Options: -t, -T, -n, -p, -P. Conditions: Start, End, Accounts, Users, Format, Tree, TopCount, Group."
+            "Report usage: cluster Utilization, AccountUtilizationByUser or UserUtilizationByAccount, or user TopUsage."
         },
         footer = {
             "",
@@ -39,17 +39,21 @@ import picocli.CommandLine.Command;
             "  ssctl slurm sreport -t hours -T gres/gpu user top start=now-30days end=now"
         })
 final class Sreport extends SlurmCommand {
-    static final OptionSyntax SYNTAX = new OptionSyntax(
-            "all_clusters|a cluster|M= local noheader|n parsable|p parsable2|P quiet|Q time|t= tres|T= verbose|v");
 
     Sreport(CliContext context, Connection connection) {
         super(context, connection);
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SreportOption.SYNTAX.mainOptions())
+                + ". Conditions: Start, End, Accounts, Users, Format, Tree, TopCount, Group.");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
-        options.addDefaults(context.environment(), Map.of("SREPORT_TRES", "tres"));
+        SlurmOptions options = SreportOption.SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VariableScope.COMMAND);
         List<String> operands = options.operands();
         if (operands.size() < 2) {
             throw CliException.usage("report: missing (expected: such as cluster utilization, or user topusage)");
@@ -61,7 +65,7 @@ final class Sreport extends SlurmCommand {
         UsageReport report = new UsageReport(options, request);
         try (Session session = connection.open()) {
             String cluster = ClusterName.of(session.status().getMeta(), context.environment());
-            options.get("cluster")
+            options.get(SreportOption.CLUSTER)
                     .or(() -> Optional.ofNullable(request.conditions().get("clusters")))
                     .filter(names ->
                             Collections.disjoint(Values.list(names), List.of(cluster, ClusterName.DEFAULT, "all")))
@@ -77,7 +81,7 @@ final class Sreport extends SlurmCommand {
                             .addBy(UsageDimension.USAGE_DIMENSION_TENANT)
                             .addBy(UsageDimension.USAGE_DIMENSION_USER));
             report.print(kind, cluster, sums, parents(session), context.out());
-            if (!options.has("quiet")) {
+            if (!options.has(SreportOption.QUIET)) {
                 UsageSums.caveats(sums, request.startMillis(), request.zone()).forEach(this::warn);
                 if (sums.getRestricted()) {
                     warn("Only the usage that you may see is counted.");

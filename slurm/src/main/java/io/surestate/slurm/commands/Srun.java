@@ -24,6 +24,8 @@ import io.surestate.slurm.batch.ExportedEnvironment;
 import io.surestate.slurm.batch.MultiProgram;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.step.ExitGuard;
 import io.surestate.slurm.step.Immediate;
@@ -48,37 +50,42 @@ import picocli.CommandLine.Command;
 /** Starts a step in the surrounding sbatch job, or else in a job of its own. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "Start tasks on the nodes of the surrounding sbatch job, or else as a new job.",
-            "Options: those of sbatch, and -l, -u, -K, -W, -r, -m, -O, -I, -X, --multi-prog, --task-prolog, --task-epilog, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon before options such as -n and another command separates components.",
-            "Containers: --container-image, --container-mounts, --container-workdir, --container-name, --container-env, --container-mount-home, --container-readonly, --container-remap-root, --container-entrypoint."
-        },
+        description = {"Start tasks on the nodes of the surrounding sbatch job, or else as a new job."},
         footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
 final class Srun extends SlurmCommand {
 
     /** The new job's own srun needs these options, beyond the job's variables. */
-    private static final List<String> STEP_OPTIONS = List.of(
-            "label",
-            "kill-on-bad-exit",
-            "output",
-            "error",
-            "open-mode",
-            "mpi",
-            "gpu-bind",
-            "input",
-            "wait",
-            "propagate",
-            "unbuffered",
-            "task-prolog",
-            "task-epilog",
-            "multi-prog",
-            "distribution",
-            "overcommit",
-            "job-name",
-            ContainerOptions.AS_TASKS);
+    private static final List<Option> STEP_OPTIONS = List.of(
+            JobOption.LABEL,
+            JobOption.KILL_ON_BAD_EXIT,
+            JobOption.OUTPUT,
+            JobOption.ERROR,
+            JobOption.OPEN_MODE,
+            JobOption.MPI,
+            JobOption.GPU_BIND,
+            JobOption.INPUT,
+            JobOption.WAIT_SECONDS,
+            JobOption.PROPAGATE,
+            JobOption.UNBUFFERED,
+            JobOption.TASK_PROLOG,
+            JobOption.TASK_EPILOG,
+            JobOption.MULTI_PROG,
+            JobOption.DISTRIBUTION,
+            JobOption.OVERCOMMIT,
+            JobOption.JOB_NAME,
+            JobOption.AS_TASKS);
 
     Srun(CliContext context, Connection connection) {
         super(context, connection);
+    }
+
+    @Override
+    List<String> describeOptions() {
+        return List.of(
+                "Options: those of sbatch, and "
+                        + String.join(", ", SbatchOptions.SRUN.mainOptions(option -> !option.isOfContainers()))
+                        + ". A colon before options such as -n and another command separates components.",
+                "Containers: " + String.join(", ", SbatchOptions.SRUN.mainOptions(Option::isOfContainers)) + ".");
     }
 
     @Override
@@ -88,19 +95,19 @@ final class Srun extends SlurmCommand {
 
     private int launch(List<String> words) {
         SlurmOptions options = Components.parseStep(words, context.environment().containsKey("SLURM_HET_SIZE"));
-        if (options.has("surestate-components")) {
+        if (options.has(JobOption.LIST_COMPONENTS)) {
             JobAllocation.find(context.environment())
                     .ifPresent(job ->
                             JobComponents.read(job, connection).describe().forEach(context.out()::println));
             return ExitCode.DONE;
         }
-        if (options.has("surestate-relay")) {
+        if (options.has(JobOption.RELAY)) {
             context.caller().requireOwnProcess();
             return JobAllocation.find(context.environment())
                     .map(job -> new StepRelay(context, job).run(connection))
                     .orElse(ExitCode.REFUSED);
         }
-        if (options.get("mpi").equals(Optional.of("list"))) {
+        if (options.get(JobOption.MPI).equals(Optional.of("list"))) {
             context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");
             return ExitCode.DONE;
         }
@@ -117,25 +124,25 @@ final class Srun extends SlurmCommand {
             log(options).listOptions();
         }
         Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
-                .filter(own -> options.has(JoinedJob.OPTION)
-                        || options.get("jobid").stream()
+                .filter(own -> options.has(JobOption.JOINED)
+                        || options.get(JobOption.JOBID).stream()
                                 .allMatch(id -> own.uidIfNamed(id).isPresent()))
-                .map(own -> options.has("jobid") ? own.withSlurmVariables() : own);
-        if (allocation.isPresent() || options.has("jobid")) {
-            options.refuse("image-pull-secret", "none within a job; give it to sbatch or salloc");
+                .map(own -> options.has(JobOption.JOBID) ? own.withSlurmVariables() : own);
+        if (allocation.isPresent() || options.has(JobOption.JOBID)) {
+            options.refuse(JobOption.IMAGE_PULL_SECRET, "none within a job; give it to sbatch or salloc");
         }
         if (allocation.isPresent()) {
             return new Step(context, connection, allocation.get(), options).run();
         }
-        if (options.has("jobid")) {
+        if (options.has(JobOption.JOBID)) {
             return join(words, options, submitter);
         }
         if (context.environment().containsKey("SURESTATE_JOB_UID")) {
             throw CliException.usage(
                     "srun: called in a job whose tasks already run (expected: a job of sbatch; otherwise remove srun)");
         }
-        options.components().forEach(component -> component.refuse("het-group", "none outside a job"));
-        if (options.has("pty") && options.count("ntasks").orElse(1) > 1) {
+        options.components().forEach(component -> component.refuse(JobOption.HET_GROUP, "none outside a job"));
+        if (options.has(JobOption.PTY) && options.count(JobOption.NTASKS).orElse(1) > 1) {
             submitter.warn("--pty runs the command once; start the other tasks with srun from there");
         }
         try (Session session = connection.open()) {
@@ -148,30 +155,37 @@ final class Srun extends SlurmCommand {
 
     /** Returns whether srun needs the caller's terminal, its files, or its place in a job. */
     private boolean needsOwnProcess(SlurmOptions options) {
-        return options.has("pty")
-                || options.has("jobid")
-                || options.get("input").filter(JobInput::isLocalFile).isPresent()
+        return options.has(JobOption.PTY)
+                || options.has(JobOption.JOBID)
+                || options.get(JobOption.INPUT).filter(JobInput::isLocalFile).isPresent()
                 || context.environment().containsKey("SURESTATE_HOSTFILE");
     }
 
     /** Returns the options that one command in the job's own environment cannot follow. */
-    private static List<String> beyondOneCommand(SlurmOptions options) {
-        List<String> names = new ArrayList<>();
-        Stream.of("ntasks", "nodes", "ntasks-per-node")
-                .filter(name -> options.has(name) && !options.list(name).equals(List.of("1")))
-                .forEach(names::add);
-        Stream.of("input", "output", "error", "chdir", "multi-prog", "task-prolog", "task-epilog")
+    private static List<Option> beyondOneCommand(SlurmOptions options) {
+        List<Option> beyond = new ArrayList<>();
+        Stream.of(JobOption.NTASKS, JobOption.NODES, JobOption.NTASKS_PER_NODE)
+                .filter(option -> options.has(option) && !options.list(option).equals(List.of("1")))
+                .forEach(beyond::add);
+        Stream.of(
+                        JobOption.INPUT,
+                        JobOption.OUTPUT,
+                        JobOption.ERROR,
+                        JobOption.CHDIR,
+                        JobOption.MULTI_PROG,
+                        JobOption.TASK_PROLOG,
+                        JobOption.TASK_EPILOG)
                 .filter(options::has)
-                .forEach(names::add);
+                .forEach(beyond::add);
         if (ExportedEnvironment.items(options).stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
-            names.add("export");
+            beyond.add(JobOption.EXPORT);
         }
-        return names;
+        return beyond;
     }
 
     /** Runs a step in the job of {@code --jobid}, or else the command once, as {@code job exec} does. */
     private int join(List<String> words, SlurmOptions options, Submitter submitter) {
-        String id = options.get("jobid").orElseThrow();
+        String id = options.get(JobOption.JOBID).orElseThrow();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             Job job = cluster.jobs()
@@ -180,62 +194,76 @@ final class Srun extends SlurmCommand {
                             cluster.unknownJob(id).inSlurm("Unable to confirm allocation for job " + Names.shown(id)))
                     .getJob();
             JoinedJob.requireRunning(job, id);
-            List<String> beyond = beyondOneCommand(options);
-            boolean hasLayout = Stream.of("export", "ntasks-per-node", "exclude", "relative", "het-group")
+            List<Option> beyond = beyondOneCommand(options);
+            boolean hasLayout = Stream.of(
+                            JobOption.EXPORT,
+                            JobOption.NTASKS_PER_NODE,
+                            JobOption.EXCLUDE,
+                            JobOption.RELATIVE,
+                            JobOption.HET_GROUP)
                     .anyMatch(options::has);
             boolean step = !beyond.isEmpty()
                     || (hasLayout && cluster.mode().joinsWithStepForLayout())
-                    || options.hosts("nodelist").size() > 1
+                    || options.hosts(JobOption.NODELIST).size() > 1
                     || options.components().size() > 1
                     || cluster.mode().joinsJobsWithStep();
             if (step && JoinedJob.hasSteps(job)) {
                 return new JoinedJob(context, session, job).run(words, options, submitter);
             }
-            beyond.forEach(name -> options.refuse(name, "one command, because this job has no steps"));
-            Stream.of("label", "cpus-per-task", "gres", "gpus", "gpus-per-task", "gpus-per-node", "time")
+            beyond.forEach(option -> options.refuse(option, "one command, because this job has no steps"));
+            Stream.of(
+                            JobOption.LABEL,
+                            JobOption.CPUS_PER_TASK,
+                            JobOption.GRES,
+                            JobOption.GPUS,
+                            JobOption.GPUS_PER_TASK,
+                            JobOption.GPUS_PER_NODE,
+                            JobOption.TIME)
                     .filter(options::has)
-                    .forEach(name -> submitter.warn("--" + name + " is ignored, because the command is no step"));
-            if (options.has("test-only")) {
+                    .forEach(option -> submitter.warn("--" + option + " is ignored, because the command is no step"));
+            if (options.has(JobOption.TEST_ONLY)) {
                 return ExitCode.DONE;
             }
             ExecStart task = RemoteCommand.task(
-                    job.getTenant(), job.getUid(), options.get("nodelist").orElse(""));
+                    job.getTenant(),
+                    job.getUid(),
+                    options.get(JobOption.NODELIST).orElse(""));
             List<String> command = oneCommand(StepProtocol.CONTAINER_PROGRAM + " srun", options, submitter);
-            return new RemoteCommand(context, session).run(task, command, true, options.has("pty"));
+            return new RemoteCommand(context, session).run(task, command, true, options.has(JobOption.PTY));
         }
     }
 
     private int runAsJob(Session session, SlurmSubmission submission, SlurmOptions options, Submitter submitter) {
         if (new ContainerOptions(options, submitter).describeTasks()) {
-            options.put(ContainerOptions.AS_TASKS, "");
+            options.put(JobOption.AS_TASKS, "");
         }
         MultiProgram.of(options, context.caller()).ifPresent(file -> {
             file.addTasksTo(options);
-            options.count("ntasks").ifPresent(file::requireTasks);
+            options.count(JobOption.NTASKS).ifPresent(file::requireTasks);
         });
-        if (options.has("pty")) {
-            Stream.of("multi-prog", "task-prolog", "task-epilog")
-                    .forEach(name -> options.refuse(name, "none with --pty outside a job"));
+        if (options.has(JobOption.PTY)) {
+            Stream.of(JobOption.MULTI_PROG, JobOption.TASK_PROLOG, JobOption.TASK_EPILOG)
+                    .forEach(option -> options.refuse(option, "none with --pty outside a job"));
         } else {
-            options.put(SbatchJob.SRUN_JOB, "");
+            options.put(JobOption.SRUN_JOB, "");
         }
-        List<String> onTerminal = options.has("pty") ? oneCommand("srun", options, submitter) : List.of();
+        List<String> onTerminal = options.has(JobOption.PTY) ? oneCommand("srun", options, submitter) : List.of();
         Script script = Script.of(
-                options.operands().get(0), options.has("pty") ? InteractiveJob.SCRIPT : SbatchJob.SRUN_SCRIPT);
+                options.operands().get(0), options.has(JobOption.PTY) ? InteractiveJob.SCRIPT : SbatchJob.SRUN_SCRIPT);
         Optional<JobInput> input = JobInput.open(context, options);
-        if (options.get("input").filter(JobInput::isLocalFile).isPresent()) {
-            options.remove("input");
+        if (options.get(JobOption.INPUT).filter(JobInput::isLocalFile).isPresent()) {
+            options.remove(JobOption.INPUT);
         }
         List<String> arguments = commands(options.components(), submission.mode(), submitter);
-        options.remove("input");
-        input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
+        options.remove(JobOption.INPUT);
+        input.ifPresent(forwarded -> options.put(JobOption.STREAMED_INPUT, ""));
         Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), log(options));
-        if (options.has("test-only")) {
+        if (options.has(JobOption.TEST_ONLY)) {
             return ExitCode.DONE;
         }
         AttachedJob attached = new AttachedJob(context, session, log(options), job);
         return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
-            if (options.has("pty")) {
+            if (options.has(JobOption.PTY)) {
                 return enterOnceRunning(session, job, attached, onTerminal);
             }
             input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
@@ -264,27 +292,27 @@ final class Srun extends SlurmCommand {
         Job.Builder request = submission.translateContainerTasks(
                 Script.of(options.operands().get(0), "#!/bin/sh\n"),
                 options,
-                options.has("pty") ? InteractiveJob.CONTAINER_COMMAND : options.operands(),
+                options.has(JobOption.PTY) ? InteractiveJob.CONTAINER_COMMAND : options.operands(),
                 submitter);
         TaskGroup.Builder group = request.getSpecBuilder().getGroupsBuilder(0);
-        SbatchJob.keepRequest(group.setLeader(options.has("pty") && group.getCount() > 1));
-        if (!options.has("output")) {
+        SbatchJob.keepRequest(group.setLeader(options.has(JobOption.PTY) && group.getCount() > 1));
+        if (!options.has(JobOption.OUTPUT)) {
             group.clearOutput();
             OutputFollower.requireFollowable(group.getCount(), "more need --output");
         }
         Job job = submission.send(request, log(options));
-        if (options.has("test-only")) {
+        if (options.has(JobOption.TEST_ONLY)) {
             return ExitCode.DONE;
         }
         AttachedJob attached = new AttachedJob(context, session, log(options), job);
         return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
-            if (options.has("pty")) {
+            if (options.has(JobOption.PTY)) {
                 return enterOnceRunning(session, job, attached, options.operands());
             }
             if (attached.awaitStart().isEmpty()) {
                 return giveUp(submission, job);
             }
-            if (!options.has("output")) {
+            if (!options.has(JobOption.OUTPUT)) {
                 OutputFollower.followAllTasks(context, session, job.getUid());
             }
             return attached.awaitEnd();
@@ -319,7 +347,7 @@ final class Srun extends SlurmCommand {
         }
         List<String> words = new ArrayList<>(List.of(srun.split(" ", -1)));
         words.addAll(List.of("--overlap", "--nodes=1", "--ntasks=1", "--gpu-bind=none"));
-        Stream.of("pty", ContainerOptions.AS_TASKS).filter(options::has).forEach(name -> words.add("--" + name));
+        Stream.of(JobOption.PTY, JobOption.AS_TASKS).filter(options::has).forEach(option -> words.add("--" + option));
         words.addAll(new ContainerOptions(options, submitter).removeForSrun());
         words.add("--");
         words.addAll(options.operands());
@@ -337,30 +365,30 @@ final class Srun extends SlurmCommand {
             (at == 0
                             ? STEP_OPTIONS
                             : List.of(
-                                    "gpu-bind",
-                                    "output",
-                                    "error",
-                                    "open-mode",
-                                    "distribution",
-                                    "overcommit",
-                                    "task-prolog",
-                                    "task-epilog"))
-                    .forEach(name -> component
-                            .get(name)
-                            .ifPresent(value -> words.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
-            if (component.has("verbose")) {
+                                    JobOption.GPU_BIND,
+                                    JobOption.OUTPUT,
+                                    JobOption.ERROR,
+                                    JobOption.OPEN_MODE,
+                                    JobOption.DISTRIBUTION,
+                                    JobOption.OVERCOMMIT,
+                                    JobOption.TASK_PROLOG,
+                                    JobOption.TASK_EPILOG))
+                    .forEach(option -> component
+                            .get(option)
+                            .ifPresent(value -> words.add("--" + option + (value.isEmpty() ? "" : "=" + value))));
+            if (component.has(JobOption.VERBOSE)) {
                 words.add("--verbose");
             }
             if (Distribution.of(component).isArbitrary()) {
-                words.add("--nodelist=" + String.join(",", component.hostsInOrder("nodelist")));
-                component.get("ntasks").ifPresent(count -> words.add("--ntasks=" + count));
+                words.add("--nodelist=" + String.join(",", component.hostsInOrder(JobOption.NODELIST)));
+                component.get(JobOption.NTASKS).ifPresent(count -> words.add("--ntasks=" + count));
             }
             component
-                    .get("cpus-per-task")
+                    .get(JobOption.CPUS_PER_TASK)
                     .filter(count -> mode.fillsCpusWithTasks())
                     .ifPresent(count -> words.add("--cpus-per-task=" + count));
             if (ContainerOptions.areGiven(component)) {
-                words.add("--" + ContainerOptions.OWN_JOB);
+                words.add("--" + JobOption.OWN_JOB);
                 words.addAll(new ContainerOptions(component, submitter).removeForSrun());
             }
             boolean last = at == components.size() - 1;

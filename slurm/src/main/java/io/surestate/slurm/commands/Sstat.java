@@ -18,8 +18,8 @@ import io.surestate.slurm.job.TresUsage;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRow;
-import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SstatOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -31,11 +31,10 @@ import picocli.CommandLine.Command;
 /** Shows what running jobs have used, and their running steps. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {"Show what running jobs have used so far.", "Options: -j, -a, -n, -p, -P, -o, -e."},
+        description = {"Show what running jobs have used so far."},
         footer = {"", "Examples:", "  ssctl slurm sstat -j 17 -o JobID,MaxRSS,AveCPU"})
 final class Sstat extends SlurmCommand {
-    static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert helpformat|e");
+
     /** These fields of Slurm are empty, so that a format that names them still gives the others. */
     private static final String UNMEASURED =
             "MaxVMSize AveVMSize MaxPages AvePages MaxDiskRead MaxDiskWrite AveDiskRead AveDiskWrite AveCPUFreq"
@@ -58,15 +57,21 @@ final class Sstat extends SlurmCommand {
     }
 
     @Override
+    List<String> describeOptions() {
+        return List.of("Options: " + String.join(", ", SstatOption.SYNTAX.mainOptions()) + ".");
+    }
+
+    @Override
     int run(List<String> words) {
-        SlurmOptions options = SYNTAX.parse(words);
-        if (options.has("helpformat")) {
+        SlurmOptions options = SstatOption.SYNTAX.parse(words);
+        if (options.has(SstatOption.HELPFORMAT)) {
             // Slurm spells one name so, and the case of a field does not matter.
             columns().names().forEach(name -> context.out().println(name.replace("NodeList", "Nodelist")));
             return ExitCode.DONE;
         }
-        List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream())
-                .toList());
+        List<StepId> steps =
+                StepId.all(Stream.concat(options.get(SstatOption.JOBS).stream(), options.operands().stream())
+                        .toList());
         List<String> ids = steps.stream().map(StepId::job).distinct().toList();
         if (ids.isEmpty()) {
             throw CliException.usage("job: missing (expected: -j with job ids)");
@@ -79,10 +84,11 @@ final class Sstat extends SlurmCommand {
                                 : "")
                         .orElseGet(() -> column.value().apply(line.job())));
         AccountingTable<Line> table =
-                new AccountingTable<>(columns, options.get("format").orElse(DEFAULT), options);
+                new AccountingTable<>(columns, options.get(SstatOption.FORMAT).orElse(DEFAULT), options);
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            boolean allSteps = options.has("allsteps") && cluster.mode().listsStepsUnasked();
+            boolean allSteps =
+                    options.has(SstatOption.ALLSTEPS) && cluster.mode().listsStepsUnasked();
             if (allSteps || steps.stream().anyMatch(StepId::isNumbered)) {
                 StepLookup.prepare(context);
             }

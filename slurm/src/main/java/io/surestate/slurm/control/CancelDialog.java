@@ -7,6 +7,8 @@ import io.surestate.slurm.format.Prompt;
 import io.surestate.slurm.job.JobColumns;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.steps.StepId;
+import io.surestate.slurm.options.Option;
+import io.surestate.slurm.options.ScancelOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,7 @@ public final class CancelDialog {
     public CancelDialog(CliContext context, SlurmOptions options) {
         this.context = context;
         this.options = options;
-        this.prompt = options.has("interactive") ? Optional.of(new Prompt(context)) : Optional.empty();
+        this.prompt = options.has(ScancelOption.INTERACTIVE) ? Optional.of(new Prompt(context)) : Optional.empty();
     }
 
     /** Returns whether the job is to be cancelled. */
@@ -35,11 +37,12 @@ public final class CancelDialog {
 
     /** Returns whether the job is to get the signal. */
     public boolean signals(JobRecord row, int number) {
-        String target = options.has("full") ? "full " : "";
+        String target = options.has(ScancelOption.FULL) ? "full " : "";
         return isConfirmed(
                 "Signal",
                 row,
-                "Signal " + number + " to " + (target.isEmpty() && options.has("batch") ? "batch " : target) + "job ");
+                "Signal " + number + " to " + (target.isEmpty() && options.has(ScancelOption.BATCH) ? "batch " : target)
+                        + "job ");
     }
 
     /** Returns whether the step is to get the signal, or without one to be cancelled. */
@@ -47,7 +50,7 @@ public final class CancelDialog {
         boolean confirmed = prompt.map(
                         user -> user.confirms((signal.isEmpty() ? "Cancel" : "Signal") + " step_id=" + step))
                 .orElse(true);
-        if (confirmed && options.has("verbose")) {
+        if (confirmed && options.has(ScancelOption.VERBOSE)) {
             say(signal.map(number -> "Signal " + number + " to step ").orElse("Terminating step ") + step);
         }
         return confirmed;
@@ -55,7 +58,7 @@ public final class CancelDialog {
 
     /** As in Slurm, it is no failure to cancel a step of a job that has ended. */
     public void ended(StepId step) {
-        if (options.has("verbose")) {
+        if (options.has(ScancelOption.VERBOSE)) {
             say("error: Kill job error on job step id " + step + ": Job/step already completing or completed");
         }
     }
@@ -64,11 +67,11 @@ public final class CancelDialog {
         killError(id, "Invalid job id specified");
     }
 
-    public void nothingMatches(List<String> filters) {
-        if (options.has("verbose")) {
+    public void nothingMatches(List<Option> filters) {
+        if (options.has(ScancelOption.VERBOSE)) {
             say("error: No active jobs match ALL job filters, including: "
                     + filters.stream()
-                            .map(name -> name + "=" + options.get(name).orElse(""))
+                            .map(option -> option + "=" + options.get(option).orElse(""))
                             .collect(Collectors.joining(" ")));
         }
     }
@@ -78,7 +81,7 @@ public final class CancelDialog {
                 + JobColumns.partition(row);
         boolean confirmed =
                 prompt.map(user -> user.confirms(printable(question))).orElse(true);
-        if (confirmed && options.has("verbose")) {
+        if (confirmed && options.has(ScancelOption.VERBOSE)) {
             say(action + id(row));
         }
         return confirmed;
@@ -89,13 +92,13 @@ public final class CancelDialog {
     }
 
     private void killError(String id, String why) {
-        if (options.has("verbose") || prompt.isPresent()) {
+        if (options.has(ScancelOption.VERBOSE) || prompt.isPresent()) {
             say("error: Kill job error on job id " + id + ": " + why);
         }
     }
 
     private void say(String text) {
-        if (!options.has("quiet")) {
+        if (!options.has(ScancelOption.QUIET)) {
             context.err().println("scancel: " + printable(text));
         }
     }

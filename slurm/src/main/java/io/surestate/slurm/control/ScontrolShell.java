@@ -5,6 +5,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.slurm.format.Prompt;
+import io.surestate.slurm.options.ScontrolOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Locale;
@@ -52,8 +53,10 @@ public final class ScontrolShell {
 
     private boolean setsOption(String word) {
         switch (word) {
-            case "oneliner", "details", "verbose" -> options.put(word, "");
-            case "quiet" -> options.remove("verbose");
+            case "oneliner" -> options.put(ScontrolOption.ONELINER, "");
+            case "details" -> options.put(ScontrolOption.DETAILS, "");
+            case "verbose" -> options.put(ScontrolOption.VERBOSE, "");
+            case "quiet" -> options.remove(ScontrolOption.VERBOSE);
             default -> {
                 return false;
             }

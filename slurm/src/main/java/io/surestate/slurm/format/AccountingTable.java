@@ -1,6 +1,8 @@
 package io.surestate.slurm.format;
 
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.SacctOption;
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.PrintStream;
 import java.util.List;
@@ -32,7 +34,7 @@ public final class AccountingTable<T> {
     }
 
     public void print(List<T> rows, PrintStream out) {
-        if (!options.has("noheader")) {
+        if (!options.has(SharedOption.NOHEADER)) {
             out.println(line(field -> field.column().name()));
             if (!isParsable()) {
                 out.println(line(field -> "-".repeat(Math.abs(field.width()))));
@@ -47,13 +49,14 @@ public final class AccountingTable<T> {
     }
 
     private boolean isParsable() {
-        return options.has("parsable") || options.has("parsable2");
+        return options.has(SharedOption.PARSABLE) || options.has(SharedOption.PARSABLE2);
     }
 
     private String line(Function<Field<T>, String> text) {
-        String delimiter = isParsable() ? options.get("delimiter").orElse("|") : " ";
+        String delimiter =
+                isParsable() ? options.get(SacctOption.DELIMITER.ifDeclared()).orElse("|") : " ";
         return fields.stream()
                 .map(field -> RowFormat.fit(text.apply(field), isParsable() ? 0 : field.width(), "+", field.column()))
-                .collect(Collectors.joining(delimiter, "", options.has("parsable2") ? "" : delimiter));
+                .collect(Collectors.joining(delimiter, "", options.has(SharedOption.PARSABLE2) ? "" : delimiter));
     }
 }

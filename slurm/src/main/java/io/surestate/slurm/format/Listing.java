@@ -5,6 +5,7 @@ import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.time.Duration;
 import java.time.format.DateTimeFormatter;
@@ -16,14 +17,13 @@ import java.util.function.Consumer;
 
 /** Does what sinfo and squeue do around their tables: {@code --verbose}, {@code --iterate} and the line with the time. */
 public record Listing(CliContext context, Connection connection, SlurmOptions options) {
-    public static final String OPTIONS = " iterate|i= verbose|v hide ";
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss yyyy", Locale.ROOT);
 
     /** Prints the table once, or with {@code --iterate} until the command is stopped. */
     public void run(Consumer<Session> table) {
-        Optional<Duration> interval = options.count("iterate").map(Duration::ofSeconds);
-        if (options.has("verbose")) {
+        Optional<Duration> interval = options.count(SharedOption.ITERATE).map(Duration::ofSeconds);
+        if (options.has(SharedOption.VERBOSE)) {
             printOptions();
         }
         interval.ifPresent(given -> context.caller().attach());
@@ -42,14 +42,17 @@ public record Listing(CliContext context, Connection connection, SlurmOptions op
     }
 
     private boolean hasTime(Session session) {
-        return !options.has("noheader")
-                && !options.has("json")
-                && (options.has("iterate") || options.has("verbose") || hasLongFormatOfSlurm(session));
+        return !options.has(SharedOption.NOHEADER)
+                && !options.has(SharedOption.JSON)
+                && (options.has(SharedOption.ITERATE)
+                        || options.has(SharedOption.VERBOSE)
+                        || hasLongFormatOfSlurm(session));
     }
 
     /** Returns whether {@code --long} is given and means what it does in Slurm. That option costs a request. */
     public boolean hasLongFormatOfSlurm(Session session) {
-        return options.has("long") && SlurmMode.of(session.status().getMeta()).hasLongFormatsOfSlurm();
+        return options.has(SharedOption.LONG)
+                && SlurmMode.of(session.status().getMeta()).hasLongFormatsOfSlurm();
     }
 
     private boolean awaitNext(Duration interval) {
@@ -64,9 +67,10 @@ public record Listing(CliContext context, Connection connection, SlurmOptions op
     /** Prints the options, including those that variables have set. */
     private void printOptions() {
         Map<String, String> values = new TreeMap<>(Map.of("iterate", "0"));
-        options.names()
-                .forEach(name -> values.put(
-                        name, options.get(name).filter(text -> !text.isEmpty()).orElse("1")));
+        options.given()
+                .forEach(option -> values.put(
+                        option.name(),
+                        options.get(option).filter(text -> !text.isEmpty()).orElse("1")));
         values.forEach((name, value) -> context.err().println(String.format(Locale.ROOT, "%-12s = %s", name, value)));
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.slurm.format;
 
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.PrintStream;
 import java.util.List;
@@ -25,12 +26,14 @@ public final class RowFormat<T> {
     private record Field<T>(Columns.Column<T> column, int width, String suffix) {}
 
     public RowFormat(Columns<T> columns, SlurmOptions options, String defaultFormat) {
-        String format = options.get("format").orElse(defaultFormat);
-        prefix = options.has("Format") ? "" : format.split("%", -1)[0];
-        if (options.get("Format").orElse(format).matches(options.has("Format") ? "(?i)all" : "%all")) {
+        String format = options.get(SharedOption.FORMAT).orElse(defaultFormat);
+        prefix = options.has(SharedOption.FORMAT_BY_NAME) ? "" : format.split("%", -1)[0];
+        if (options.get(SharedOption.FORMAT_BY_NAME)
+                .orElse(format)
+                .matches(options.has(SharedOption.FORMAT_BY_NAME) ? "(?i)all" : "%all")) {
             fields = all(columns);
         } else {
-            fields = options.get("Format")
+            fields = options.get(SharedOption.FORMAT_BY_NAME)
                     .map(names -> byName(columns, names))
                     .orElseGet(() -> byLetter(columns, format));
         }

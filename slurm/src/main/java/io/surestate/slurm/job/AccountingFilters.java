@@ -3,6 +3,7 @@ package io.surestate.slurm.job;
 import io.surestate.api.SubmitterIds;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
+import io.surestate.slurm.options.SacctOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,41 +12,40 @@ import java.util.function.ToLongFunction;
 
 /** Applies the filters that only sacct has. */
 public final class AccountingFilters {
-    public static final String OPTIONS =
-            " nnodes|i= ncpus|I= timelimit-min|k= timelimit-max|K= gid|group|g+ constraints|C+ ";
 
     private AccountingFilters() {}
 
     /** Throws a usage error for a bad value. */
     public static Predicate<JobRecord> of(SlurmOptions options) {
         List<Predicate<JobRecord>> all = new ArrayList<>();
-        options.get("nnodes", (option, text) -> range(option, text, JobRecord::nodeCount))
+        options.get(SacctOption.NNODES, (option, text) -> range(option, text, JobRecord::nodeCount))
                 .ifPresent(all::add);
         options.get(
-                        "ncpus",
+                        SacctOption.NCPUS,
                         (option, text) ->
                                 range(option, text, row -> row.allocated().cpus()))
                 .ifPresent(all::add);
-        if (!options.has("timelimit-min")) {
-            options.refuse("timelimit-max", "only with --timelimit-min");
+        if (!options.has(SacctOption.TIMELIMIT_MIN)) {
+            options.refuse(SacctOption.TIMELIMIT_MAX, "only with --timelimit-min");
         }
-        options.get("timelimit-min", Times::limitMillis).ifPresent(least -> {
-            long most = options.get("timelimit-max", Times::limitMillis).orElse(least);
+        options.get(SacctOption.TIMELIMIT_MIN, Times::limitMillis).ifPresent(least -> {
+            long most =
+                    options.get(SacctOption.TIMELIMIT_MAX, Times::limitMillis).orElse(least);
             all.add(within(
                     orUnlimited(least),
                     orUnlimited(most),
                     row -> orUnlimited(row.job().getSpec().getTimeLimitMillis())));
         });
-        List<String> groups = options.list("gid");
+        List<String> groups = options.list(SacctOption.GID);
         if (!groups.stream().allMatch(group -> group.matches("[0-9]+"))) {
-            options.refuse("gid", "numbers, since only the nodes know the names of groups");
+            options.refuse(SacctOption.GID, "numbers, since only the nodes know the names of groups");
         }
         if (!groups.isEmpty()) {
             all.add(row -> SubmitterIds.of(row.group())
                     .filter(ids -> groups.contains(Long.toString(ids.gid())))
                     .isPresent());
         }
-        options.list("constraints")
+        options.list(SacctOption.CONSTRAINTS)
                 .forEach(feature -> all.add(row -> row.group().getNodeSelectorList().stream()
                         .anyMatch(
                                 condition -> List.of(condition.split("\\|", -1)).contains(feature))));

@@ -16,6 +16,8 @@ import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.format.Tres;
+import io.surestate.slurm.options.SacctOption;
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Locale;
 import java.util.Map;
@@ -42,8 +44,11 @@ public final class JobColumns {
             String unknown,
             ToLongFunction<String> expectedStart) {
         this.times = times;
-        this.size = options.get("units", SlurmText::sizeIn)
-                .orElse(options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size);
+        this.size = options.get(SacctOption.UNITS.ifDeclared(), SlurmText::sizeIn)
+                .orElse(
+                        options.has(SharedOption.NOCONVERT.ifDeclared())
+                                ? bytes -> bytes / Values.MEBIBYTE + "M"
+                                : SlurmText::size);
         this.expectedStart = expectedStart;
         this.now = now;
         identity();
@@ -82,7 +87,7 @@ public final class JobColumns {
                 "ConsumedEnergy",
                 "",
                 row -> joules(row)
-                        .map(options.has("noconvert") ? String::valueOf : JobColumns::metric)
+                        .map(options.has(SharedOption.NOCONVERT.ifDeclared()) ? String::valueOf : JobColumns::metric)
                         .orElse(""));
         columns.add(
                 "ConsumedEnergyRaw", "", row -> joules(row).map(String::valueOf).orElse(""));
@@ -93,7 +98,8 @@ public final class JobColumns {
                         .filter(usage -> usage.getMeasuredMillis() > 0)
                         .map(TaskUsage::getMemoryPeakBytes)
                         .max(Long::compare)
-                        .map(options.get("units", SlurmText::sizeIn).orElse(bytes -> (bytes >> 10) + "K")::apply)
+                        .map(options.get(SacctOption.UNITS.ifDeclared(), SlurmText::sizeIn)
+                                .orElse(bytes -> (bytes >> 10) + "K")::apply)
                         .orElse(""));
         columns.add(
                 "TotalCPU",

@@ -15,6 +15,9 @@ import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
+import io.surestate.slurm.options.ScontrolOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,7 +40,7 @@ public final class JobDetails {
     public JobDetails(SlurmOptions options, SlurmTimes times, long nowMillis, SlurmMode mode) {
         this.columns = JobColumns.ofAccounting(options, times, nowMillis);
         this.mode = mode;
-        this.perNode = options.has("details");
+        this.perNode = options.has(ScontrolOption.DETAILS);
         addIdentity();
         addTimes(times);
         addRequests();
@@ -83,7 +86,7 @@ public final class JobDetails {
     }
 
     private String memoryKeys(JobRecord row) {
-        if (option(row, "mem-per-cpu").isEmpty()) {
+        if (option(row, JobOption.MEM_PER_CPU).isEmpty()) {
             return "MinMemoryNode";
         }
         return mode.showsJobAsSlurm() ? "MinMemoryCPU" : "MinMemoryNode MinMemoryCPU";
@@ -155,25 +158,27 @@ public final class JobDetails {
                 "ExcNodeList",
                 "",
                 row -> SlurmText.orNull(columns.get("ExcNodes").raw(row)));
-        columns.add("CPUs/Task", "", row -> option(row, "cpus-per-task").orElseGet(() -> cpusPerTask(row)));
+        columns.add("CPUs/Task", "", row -> option(row, JobOption.CPUS_PER_TASK).orElseGet(() -> cpusPerTask(row)));
         columns.add(
-                "NtasksPerN:B:S:C", "", row -> option(row, "ntasks-per-node").orElse("0") + ":0:*:*");
+                "NtasksPerN:B:S:C",
+                "",
+                row -> option(row, JobOption.NTASKS_PER_NODE).orElse("0") + ":0:*:*");
         columns.add(
                 "MinCPUsNode",
                 "",
-                row -> option(row, "mincpus")
+                row -> option(row, JobOption.MINCPUS)
                         .orElseGet(() -> columns.get("MinCPUs").text(row)));
-        columns.add("MinMemoryCPU", "", row -> size(row, "mem-per-cpu").orElse("0"));
+        columns.add("MinMemoryCPU", "", row -> size(row, JobOption.MEM_PER_CPU).orElse("0"));
         columns.add("MinTmpDiskNode", "", columns.get("MinTmpDisk").value());
         Function<JobRecord, Object> allocated = columns.get("MinMemoryNode").value();
         columns.add(
                 "MinMemoryNode",
                 "",
-                row -> size(row, "mem")
+                row -> size(row, JobOption.MEM)
                         .filter(asked -> mode.showsJobAsSlurm())
                         .map(Object.class::cast)
                         .orElseGet(() -> allocated.apply(row)));
-        columns.add("Contiguous", "", row -> option(row, "contiguous").isPresent() ? 1 : 0);
+        columns.add("Contiguous", "", row -> option(row, JobOption.CONTIGUOUS).isPresent() ? 1 : 0);
     }
 
     private static String cpusPerTask(JobRecord row) {
@@ -191,12 +196,12 @@ public final class JobDetails {
     }
 
     /** Returns an option of the submission, as sbatch has recorded it. */
-    private static Optional<String> option(JobRecord row, String name) {
-        return SbatchJob.annotation(row.job(), "slurm/" + name);
+    private static Optional<String> option(JobRecord row, Option option) {
+        return SbatchJob.annotation(row.job(), "slurm/" + option);
     }
 
-    private static Optional<String> size(JobRecord row, String name) {
-        return option(row, name)
+    private static Optional<String> size(JobRecord row, Option option) {
+        return option(row, option)
                 .filter(mebibytes -> mebibytes.matches("[0-9]{1,12}"))
                 .map(mebibytes -> SlurmText.size(Long.parseLong(mebibytes) * Values.MEBIBYTE));
     }

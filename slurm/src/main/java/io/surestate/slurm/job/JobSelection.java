@@ -14,6 +14,8 @@ import io.surestate.command.input.Values;
 import io.surestate.command.job.JobIds;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.format.SlurmConfig;
+import io.surestate.slurm.options.SacctOption;
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -173,7 +175,8 @@ public final class JobSelection {
                 .map(line -> line.runs().stream()
                         .filter(row -> window.contains(row.run()) && onNodes.test(row) && counted.test(row))
                         .toList())
-                .flatMap(runs -> runs.stream().skip(options.has("duplicates") ? 0 : Math.max(0, runs.size() - 1)))
+                .flatMap(runs -> runs.stream()
+                        .skip(options.has(SacctOption.DUPLICATES.ifDeclared()) ? 0 : Math.max(0, runs.size() - 1)))
                 .toList();
     }
 
@@ -193,7 +196,7 @@ public final class JobSelection {
                 .mapToInt(job -> job.getElement().getIndex()));
         IndexSet cancelled = cancelledInQueue(array, withJob);
         Function<IndexSet, Job> ended = cancelledArray(array);
-        Stream<IndexSet> lines = options.has("array")
+        Stream<IndexSet> lines = options.has(SharedOption.ARRAY.ifDeclared())
                 ? cancelled.stream().mapToObj(index -> IndexSet.of(IntStream.of(index)))
                 : Stream.of(cancelled);
         return Stream.concat(queued, lines.flatMap(line -> elements(ended.apply(line), line.toString())));
@@ -236,7 +239,7 @@ public final class JobSelection {
     }
 
     private Stream<JobRecord> elements(Job array, String indices) {
-        if (options.has("array") || indices.isEmpty()) {
+        if (options.has(SharedOption.ARRAY.ifDeclared()) || indices.isEmpty()) {
             return indices(indices).mapToObj(index -> new JobRecord(array, Integer.toString(index), cluster));
         }
         int limit = array.getSpec().getArray().getMaxRunning();

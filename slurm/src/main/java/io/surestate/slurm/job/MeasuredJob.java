@@ -7,6 +7,7 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.job.LiveUsages;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SqueueOption;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
@@ -19,7 +20,7 @@ import java.util.function.ToLongFunction;
 public record MeasuredJob(JobRecord record, List<Task> tasks) {
     /** Returns the job, or the elements of an array. */
     public static List<MeasuredJob> find(Session session, ClusterQueries cluster, List<String> ids) {
-        return new JobSelection(cluster, new SlurmOptions())
+        return new JobSelection(cluster, new SlurmOptions(SqueueOption.SYNTAX))
                 .require(ids, true, cluster::unknownJob).stream()
                         .filter(job -> !JobSelection.isArray(job))
                         .flatMap(job -> cluster.jobs().find(job.getTenant(), job.getUid()).stream())

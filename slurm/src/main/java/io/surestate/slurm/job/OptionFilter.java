@@ -12,6 +12,8 @@ import io.surestate.command.input.Values;
 import io.surestate.slurm.account.QosColumns;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.QosNames;
+import io.surestate.slurm.options.OptionKey;
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,16 +49,17 @@ public final class OptionFilter {
 
     /** Returns the server's filter for all options but {@code --state}, whose meaning differs between the commands. */
     public JobFilter.Builder forServer() {
-        List<String> partitions = options.list("partition");
-        Stream<String> qos = options.list("qos").stream()
+        List<String> partitions = options.list(SharedOption.PARTITION.ifDeclared());
+        Stream<String> qos = options.list(SharedOption.QOS.ifDeclared()).stream()
                 .map(this::qos)
                 .flatMap(name ->
                         Stream.of(name, name + JobClasses.QOS_SUFFIX, name.equals(QosColumns.NORMAL) ? "" : name));
         return JobFilter.newBuilder()
                 .addAllOwners(limited(owners().orElse(List.of())))
-                .addAllTenants(limited(
-                        options.list("account").stream().map(Names::ofAccount).toList()))
-                .addAllSlurmNames(limited(options.list("name")))
+                .addAllTenants(limited(options.list(SharedOption.ACCOUNT.ifDeclared()).stream()
+                        .map(Names::ofAccount)
+                        .toList()))
+                .addAllSlurmNames(limited(options.list(SharedOption.NAME.ifDeclared())))
                 // The partition that a script named is private, and others see it as this one.
                 .addAllPartitions(limited(partitions.contains(JobFilters.ANY_PARTITION) ? List.of() : partitions))
                 .addAllQos(limited(qos.distinct().toList()))
@@ -73,11 +76,11 @@ public final class OptionFilter {
     }
 
     private Optional<List<String>> owners() {
-        if (options.has("me")) {
+        if (options.has(SharedOption.ME.ifDeclared())) {
             return cluster.myOwners();
         }
         List<String> all = new ArrayList<>();
-        for (String user : options.list("user")) {
+        for (String user : options.list(SharedOption.USER.ifDeclared())) {
             Optional<List<String>> owners = users.owners(user);
             if (owners.isEmpty()) {
                 return owners;
@@ -89,7 +92,7 @@ public final class OptionFilter {
 
     /** Returns the states of {@code --state}, or else all. */
     List<SlurmState> states() {
-        return options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
+        return options.get(SharedOption.STATE.ifDeclared(), SlurmState::parse).orElse(List.of(SlurmState.values()));
     }
 
     /** Returns the test of all options, in which {@code --state} means the present state. */
@@ -101,20 +104,22 @@ public final class OptionFilter {
 
     /** Returns the test of the options that hold for all runs of a job or for none. */
     Predicate<JobRecord> ofJob() {
-        boolean mine = options.has("me");
+        boolean mine = options.has(SharedOption.ME.ifDeclared());
         Predicate<JobRecord> owned = row -> !mine || cluster.isMine(row.job());
-        return owned.and(anyOf("user", (user, row) -> users.owns(user, row.job())))
-                .and(anyOf("name", (name, row) -> name.equals(ClusterQueries.nameOf(row.job()))))
+        return owned.and(anyOf(SharedOption.USER.ifDeclared(), (user, row) -> users.owns(user, row.job())))
                 .and(anyOf(
-                        "account",
+                        SharedOption.NAME.ifDeclared(), (name, row) -> name.equals(ClusterQueries.nameOf(row.job()))))
+                .and(anyOf(
+                        SharedOption.ACCOUNT.ifDeclared(),
                         (name, row) -> Names.ofAccount(name).equals(row.job().getTenant())))
-                .and(anyOf("qos", (name, row) -> qos(name).equals(JobColumns.qos(row))))
                 .and(anyOf(
-                        "partition",
+                        SharedOption.QOS.ifDeclared(), (name, row) -> qos(name).equals(JobColumns.qos(row))))
+                .and(anyOf(
+                        SharedOption.PARTITION.ifDeclared(),
                         (name, row) -> Values.list(JobColumns.partition(row)).contains(name)));
     }
 
-    private Predicate<JobRecord> anyOf(String option, BiPredicate<String, JobRecord> matches) {
+    private Predicate<JobRecord> anyOf(OptionKey option, BiPredicate<String, JobRecord> matches) {
         List<String> values = options.list(option);
         return options.has(option) ? row -> values.stream().anyMatch(value -> matches.test(value, row)) : row -> true;
     }
@@ -122,7 +127,9 @@ public final class OptionFilter {
     /** Returns the test of {@code --nodelist}. */
     Predicate<JobRecord> ofNodes() {
         Set<String> nodes = nodes();
-        return options.has("nodelist") ? row -> row.nodes().stream().anyMatch(nodes::contains) : row -> true;
+        return options.has(SharedOption.NODELIST.ifDeclared())
+                ? row -> row.nodes().stream().anyMatch(nodes::contains)
+                : row -> true;
     }
 
     private Set<String> nodes() {
@@ -133,7 +140,7 @@ public final class OptionFilter {
 
     private List<String> hosts() {
         if (hosts == null) {
-            hosts = options.readingFilesOf(cluster.caller()).hosts("nodelist");
+            hosts = options.readingFilesOf(cluster.caller()).hosts(SharedOption.NODELIST.ifDeclared());
         }
         return hosts;
     }

@@ -4,6 +4,7 @@ import io.surestate.api.v1.JobFilter;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.options.SacctOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -25,22 +26,24 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
     private static final long REST_OF_SECOND = 999;
 
     public static TimeWindow of(SlurmOptions options, ZonedDateTime now) {
-        List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of());
-        Optional<Long> start = options.get("starttime", (option, text) -> Times.pastMillis(option, text, now));
-        Optional<Long> end = options.get("endtime", (option, text) -> Times.pastMillis(option, text, now))
+        List<SlurmState> states =
+                options.get(SacctOption.STATE, SlurmState::parse).orElse(List.of());
+        Optional<Long> start =
+                options.get(SacctOption.STARTTIME, (option, text) -> Times.pastMillis(option, text, now));
+        Optional<Long> end = options.get(SacctOption.ENDTIME, (option, text) -> Times.pastMillis(option, text, now))
                 .or(() -> start.filter(given -> !states.isEmpty()));
         long usualStart = states.isEmpty()
                 ? now.truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli()
                 : end.isEmpty() ? NOW : now.toInstant().toEpochMilli();
         TimeWindow window = new TimeWindow(
-                start.orElse(options.has("jobs") ? 0 : usualStart),
+                start.orElse(options.has(SacctOption.JOBS) ? 0 : usualStart),
                 end.map(millis -> millis + REST_OF_SECOND).orElse(NOW),
                 states,
                 now.toInstant().toEpochMilli());
         if (window.startMillis() > window.endMillis()) {
             throw Values.bad(
                     "--endtime",
-                    options.get("endtime").orElse(""),
+                    options.get(SacctOption.ENDTIME).orElse(""),
                     "no earlier than --starttime, which is " + SlurmText.time(window.startMillis(), now.getZone(), ""));
         }
         return window;
@@ -48,7 +51,8 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
 
     /** Returns whether it asks for jobs that have ended, while the defaults leave only one instant or nothing of the past. */
     public boolean missesEndedJobs(SlurmOptions options) {
-        boolean coversNoPast = options.has("starttime") ? !options.has("endtime") : !options.has("jobs");
+        boolean coversNoPast =
+                options.has(SacctOption.STARTTIME) ? !options.has(SacctOption.ENDTIME) : !options.has(SacctOption.JOBS);
         return coversNoPast && states.stream().anyMatch(SlurmState::isFinal);
     }
 

@@ -8,12 +8,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,67 +22,30 @@ import java.util.stream.Stream;
  * next word as an optional value, and refuses values that look like options. Immutable.
  */
 public final class OptionSyntax {
-    private static final Pattern DECLARATION = Pattern.compile("([\\w|-]+)([=?+*]?)");
-    private static final Pattern ABBREVIATION = Pattern.compile("([\\w-]+)\\[([\\w-]+)]");
-    private final Map<String, Declared> byName = new TreeMap<>();
+    private final CommandName command;
+    private final List<Option> declared;
+    private final Map<String, Option> byName = new TreeMap<>();
+    private final Map<OptionKey, Option> byKey = new HashMap<>();
 
-    private final Set<String> refused;
-
-    /** This maps an option to the shortest abbreviation of it that a release has taken, where later options share that. */
-    private final Map<String, String> keptAbbreviations;
-
-    private record Declared(String name, boolean needsValue, boolean takesValue, boolean addsUp, boolean counts) {}
-
-    /**
-     * Declares the options.
-     *
-     * @param declarations are words such as {@code nodes|N= hold|H exclusive?}: the name and its aliases, then {@code =} for a
-     *     required value, {@code ?} for an optional one, {@code +} for a list to which each repetition adds, or {@code *} for a flag
-     *     whose value is how often it is given
-     */
-    public OptionSyntax(String declarations) {
-        this(declarations, "");
+    OptionSyntax(CommandName command, List<Option> declared) {
+        this.command = command;
+        this.declared = declared;
+        for (Option option : declared) {
+            option.spellings().forEach(spelling -> register(byName, spelling, option));
+            register(byKey, option, option);
+            option.shared().ifPresent(key -> register(byKey, key, option));
+        }
     }
 
-    /**
-     * Declares the options, and further ones that are refused.
-     *
-     * @param refusedDeclarations options that are parsed only to be refused, and so are never suggested
-     */
-    public OptionSyntax(String declarations, String refusedDeclarations) {
-        keptAbbreviations = Map.of();
-        refused = refusedDeclarations.isEmpty() ? Set.of() : new OptionSyntax(refusedDeclarations).byName.keySet();
-        DECLARATION.matcher(declarations + " " + refusedDeclarations).results().forEach(match -> {
-            List<String> names = List.of(match.group(1).split("\\|", -1));
-            Declared option = new Declared(
-                    names.get(0),
-                    match.group(2).matches("[=+]"),
-                    match.group(2).matches("[=?+]"),
-                    match.group(2).equals("+"),
-                    match.group(2).equals("*"));
-            names.forEach(name -> byName.put((name.length() == 1 ? "-" : "--") + name, option));
-        });
+    private <K> void register(Map<K, Option> index, K key, Option option) {
+        if (index.put(key, option) != null) {
+            throw new IllegalArgumentException(command + " declares " + key + " twice");
+        }
     }
 
-    private OptionSyntax(OptionSyntax declared, Map<String, String> keptAbbreviations) {
-        this.byName.putAll(declared.byName);
-        this.refused = declared.refused;
-        this.keptAbbreviations = keptAbbreviations;
-    }
-
-    /**
-     * Returns this syntax with abbreviations that keep their meaning although options were added that begin alike.
-     *
-     * @param abbreviations are words such as {@code j[obs] u[ser]}, which also stands for {@code jo} and {@code job}
-     */
-    public OptionSyntax keeping(String abbreviations) {
-        return new OptionSyntax(
-                this,
-                ABBREVIATION
-                        .matcher(abbreviations)
-                        .results()
-                        .collect(Collectors.toUnmodifiableMap(
-                                match -> "--" + match.group(1) + match.group(2), match -> "--" + match.group(1))));
+    /** Returns the command's options in the order of their declarations. */
+    public List<Option> options() {
+        return declared;
     }
 
     /** Returns the long names with their dashes, aliases included. */
@@ -90,28 +53,52 @@ public final class OptionSyntax {
         return byName.keySet().stream().filter(name -> name.startsWith("--")).toList();
     }
 
-    public boolean declares(String name) {
-        return byName.containsKey("--" + name);
+    /** Returns the option for this key. Only a key from {@link OptionKey#ifDeclared} may have none. */
+    Optional<Option> resolve(OptionKey key) {
+        return key instanceof OptionKey.IfDeclared lenient
+                ? Optional.ofNullable(byKey.get(lenient.key()))
+                : Optional.of(require(key));
     }
 
-    /** Returns whether the option is declared, and takes no value. */
-    public boolean isFlag(String name) {
-        Declared option = byName.get("--" + name);
-        return option != null && !option.takesValue() && !option.counts();
+    Option require(OptionKey key) {
+        Option option = byKey.get(key);
+        if (option == null) {
+            throw new IllegalArgumentException(command + " does not declare the option " + key);
+        }
+        return option;
     }
 
-    /** Returns forms such as {@code -N|--nodes=VALUE}, without the options that are refused. An optional value gives two. */
+    /** Returns the options by the names of their input variables of this scope, in the order of their declarations. */
+    public Map<String, Option> variables(VariableScope scope) {
+        Map<String, Option> byVariable = new LinkedHashMap<>();
+        declared.forEach(
+                option -> option.variables(scope, command).forEach(name -> register(byVariable, name, option)));
+        return byVariable;
+    }
+
+    /** Returns how the help names the main options, such as {@code -N} and {@code --mem}. */
+    public List<String> mainOptions() {
+        return mainOptions(option -> true);
+    }
+
+    public List<String> mainOptions(Predicate<Option> wanted) {
+        return declared.stream()
+                .filter(wanted)
+                .flatMap(option -> option.helpIn(command).stream())
+                .toList();
+    }
+
+    /** Returns forms such as {@code -N|--nodes=VALUE}, without the options that are hidden. An optional value gives two. */
     private List<String> forms() {
-        Map<Declared, String> letters = new HashMap<>();
-        byName.forEach((spelling, option) ->
-                letters.merge(option, spelling.length() == 2 ? spelling + "|" : "", String::concat));
-        return letters.keySet().stream()
-                .filter(option -> !refused.contains("--" + option.name())
-                        && !option.name().startsWith("surestate-"))
-                .sorted(Comparator.comparing(Declared::name))
+        return declared.stream()
+                .filter(option -> !option.isHidden())
+                .sorted(Comparator.comparing(Option::name))
                 .flatMap(option -> Stream.of("", "=VALUE")
-                        .filter(value -> value.isEmpty() ? !option.needsValue() : option.takesValue())
-                        .map(value -> letters.get(option) + "--" + option.name() + value))
+                        .filter(value -> value.isEmpty()
+                                ? !option.argument().needsValue()
+                                : option.argument().takesValue())
+                        .map(value -> Stream.concat(option.letters().stream(), Stream.of("--" + option + value))
+                                .collect(Collectors.joining("|"))))
                 .toList();
     }
 
@@ -129,7 +116,7 @@ public final class OptionSyntax {
     }
 
     private SlurmOptions read(List<String> words, String where, boolean untilOperand) {
-        SlurmOptions options = new SlurmOptions();
+        SlurmOptions options = new SlurmOptions(this);
         Deque<String> rest = new ArrayDeque<>(words);
         while (!rest.isEmpty()) {
             String word = rest.remove();
@@ -152,8 +139,8 @@ public final class OptionSyntax {
 
     private void readLong(String word, Deque<String> rest, String where, SlurmOptions options) {
         String[] parts = word.split("=", 2);
-        Declared option = find(parts[0], where);
-        if (parts.length == 2 && !option.takesValue()) {
+        Option option = find(parts[0], where);
+        if (parts.length == 2 && !option.argument().takesValue()) {
             throw Values.bad(where + parts[0], parts[1], "no value");
         }
         set(option, parts.length == 2 ? parts[1] : nextValue(option, rest, where), where, options);
@@ -161,8 +148,8 @@ public final class OptionSyntax {
 
     private void readShort(String word, Deque<String> rest, String where, SlurmOptions options) {
         for (int at = 1; at < word.length(); at++) {
-            Declared option = find("-" + word.charAt(at), where);
-            if (option.takesValue() && at + 1 < word.length()) {
+            Option option = find("-" + word.charAt(at), where);
+            if (option.argument().takesValue() && at + 1 < word.length()) {
                 set(option, word.substring(at + 1), where, options);
                 return;
             }
@@ -170,35 +157,34 @@ public final class OptionSyntax {
         }
     }
 
-    private static void set(Declared option, String value, String where, SlurmOptions options) {
-        if (option.counts()) {
-            options.put(
-                    option.name(), Integer.toString(options.count(option.name()).orElse(0) + 1), where);
+    private static void set(Option option, String value, String where, SlurmOptions options) {
+        if (option.argument() == Argument.COUNTED) {
+            options.put(option, Integer.toString(options.count(option).orElse(0) + 1), where);
             return;
         }
-        String earlier = options.get(option.name())
-                .filter(list -> option.addsUp())
+        String earlier = options.get(option)
+                .filter(list -> option.argument() == Argument.LIST)
                 .map(list -> list + ",")
                 .orElse("");
-        options.put(option.name(), earlier + value, where);
+        options.put(option, earlier + value, where);
     }
 
-    private static String nextValue(Declared option, Deque<String> rest, String where) {
-        if (option.needsValue() && rest.isEmpty()) {
-            throw CliException.usage(where + "--" + option.name() + ": no value (expected: one)");
+    private static String nextValue(Option option, Deque<String> rest, String where) {
+        if (option.argument().needsValue() && rest.isEmpty()) {
+            throw CliException.usage(where + "--" + option + ": no value (expected: one)");
         }
-        return option.needsValue() ? rest.remove() : "";
+        return option.argument().needsValue() ? rest.remove() : "";
     }
 
-    private Declared find(String typed, String where) {
-        Declared exact = byName.get(typed);
+    private Option find(String typed, String where) {
+        Option exact = byName.get(typed);
         if (exact != null) {
             return exact;
         }
         if (where.isEmpty() && typed.matches("--usage|--help")) {
             throw new UsageRequested(forms(), typed.equals("--help"));
         }
-        List<Declared> matches = byName.entrySet().stream()
+        List<Option> matches = byName.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(typed))
                 .map(Map.Entry::getValue)
                 .distinct()
@@ -206,23 +192,22 @@ public final class OptionSyntax {
         if (matches.size() == 1) {
             return matches.get(0);
         }
-        Optional<Declared> kept = keptAbbreviations.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(typed) && typed.startsWith(entry.getValue()))
-                .flatMap(entry -> Stream.ofNullable(byName.get(entry.getKey())))
+        Optional<Option> kept = matches.stream()
+                .filter(match -> match.keepsAbbreviation(typed, command))
                 .findFirst();
         if (kept.isPresent()) {
             return kept.get();
         }
         List<String> usable = matches.stream()
-                .map(match -> "--" + match.name())
-                .filter(name -> !refused.contains(name))
+                .filter(match -> !match.isRefused())
+                .map(match -> "--" + match)
                 .toList();
         if (!usable.isEmpty()) {
             throw CliException.usage(where + typed + ": ambiguous (expected: " + String.join(", ", usable) + ")");
         }
         throw CliException.usage(where + typed + ": unknown option ("
                 + NearestKey.within(typed.length() / 3, typed, byName.keySet())
-                        .filter(nearest -> !refused.contains(nearest))
+                        .filter(nearest -> !find(nearest, where).isRefused())
                         .map(nearest -> "did you mean " + nearest + "?")
                         .orElse("expected: one that --help lists")
                 + ")");

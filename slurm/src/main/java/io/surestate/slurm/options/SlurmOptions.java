@@ -17,33 +17,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Holds the parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
+/**
+ * Holds the parsed options of a Slurm command, and its operands. The last value wins. It is a bug to name an option that the command
+ * does not declare, so each method then throws {@link IllegalArgumentException}. Not thread-safe.
+ */
 public final class SlurmOptions {
     private static final int HOST_FILE_BYTES_MAX = 1 << 20;
     private static final int HOSTS_MAX = 1_000_000;
     /** This matches an item of a host list, which a comma within brackets does not end. */
     private static final Pattern HOST_ITEM = Pattern.compile("(?:[^,\\s\\[]++|\\[[^]]*+]?)++");
-    /** Each of these options replaces the others of its set. */
-    private static final List<Set<String>> ALTERNATIVES = List.of(
-            Set.of("mem", "mem-per-cpu", "mem-per-gpu"),
-            Set.of("requeue", "no-requeue"),
-            Set.of("container-mount-home", "no-container-mount-home"),
-            Set.of("container-remap-root", "no-container-remap-root"),
-            Set.of("container-entrypoint", "no-container-entrypoint"),
-            Set.of("container-writable", "container-readonly"),
-            Set.of("cpus-per-task", "cpus-per-gpu"),
-            Set.of("user", "me", "allusers"),
-            Set.of("format", "Format"),
-            Set.of("parsable", "parsable2"));
 
-    private final Map<String, Given> values = new LinkedHashMap<>();
+    private final OptionSyntax syntax;
+    private final Map<Option, Given> values = new LinkedHashMap<>();
     private final List<String> operands = new ArrayList<>();
 
     private final List<String> conflicts = new ArrayList<>();
@@ -52,43 +43,46 @@ public final class SlurmOptions {
 
     private record Given(String value, String where) {}
 
-    public void put(String name, String value) {
-        put(name, value, "");
+    /** Creates an empty command line. */
+    public SlurmOptions(OptionSyntax syntax) {
+        this.syntax = syntax;
     }
 
-    public void put(String name, String value, String where) {
-        for (Set<String> alternatives : ALTERNATIVES) {
-            for (String other : alternatives) {
-                if (alternatives.contains(name) && !other.equals(name) && values.remove(other) != null) {
-                    conflicts.add("--" + other + " is ignored, because --" + name + " excludes it");
-                }
+    public OptionSyntax syntax() {
+        return syntax;
+    }
+
+    public void put(Option option, String value) {
+        put(option, value, "");
+    }
+
+    public void put(Option option, String value, String where) {
+        for (Option other : syntax.require(option).alternatives()) {
+            if (values.remove(other) != null) {
+                conflicts.add("--" + other + " is ignored, because --" + option + " excludes it");
             }
         }
-        values.put(name, new Given(value, where));
+        values.put(option, new Given(value, where));
     }
 
-    /**
-     * Takes the options that were not given, in any form, from the environment.
-     *
-     * @param optionsByVariable maps, for example, {@code SQUEUE_STATES} to {@code state}
-     */
-    public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) {
-        new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
-            boolean given = has(name)
-                    || ALTERNATIVES.stream()
-                            .filter(set -> set.contains(name))
-                            .flatMap(Set::stream)
-                            .anyMatch(this::has);
-            if (!given && environment.containsKey(variable)) {
-                put(name, environment.get(variable), variable + ": ");
+    /** Takes the options that were not given, in any form, from their variables of this scope, in alphabetical order. */
+    public void addDefaults(Map<String, String> environment, VariableScope scope) {
+        new TreeMap<>(syntax.variables(scope)).forEach((variable, option) -> {
+            if (environment.containsKey(variable) && !hasInAnyForm(option)) {
+                put(option, environment.get(variable), variable + ": ");
             }
         });
+    }
+
+    /** Returns whether the option is given, or one that excludes it. */
+    public boolean hasInAnyForm(Option option) {
+        return has(option) || option.alternatives().stream().anyMatch(values::containsKey);
     }
 
     public void putAll(SlurmOptions later) {
         files = files.or(() -> later.files);
         conflicts.addAll(later.conflicts);
-        later.values.forEach((name, given) -> put(name, given.value(), given.where()));
+        later.values.forEach((option, given) -> put(option, given.value(), given.where()));
     }
 
     /** Returns a warning for each option that one of its alternatives replaced. */
@@ -96,8 +90,8 @@ public final class SlurmOptions {
         return List.copyOf(conflicts);
     }
 
-    public void remove(String name) {
-        values.remove(name);
+    public void remove(Option option) {
+        values.remove(syntax.require(option));
     }
 
     public void addOperand(String word) {
@@ -127,54 +121,58 @@ public final class SlurmOptions {
         }
     }
 
-    public List<String> names() {
+    /** Returns the options that have a value, in the order in which they got it. */
+    public List<Option> given() {
         return List.copyOf(values.keySet());
     }
 
-    public boolean has(String name) {
-        return values.containsKey(name);
+    public boolean has(OptionKey key) {
+        return syntax.resolve(key).filter(values::containsKey).isPresent();
     }
 
-    public Optional<String> get(String name) {
-        return get(name, (option, value) -> value);
+    public Optional<String> get(OptionKey key) {
+        return get(key, (option, value) -> value);
     }
 
     /** Parses a value; the parser gets the option's name with its file and line, for messages. */
-    public <T> Optional<T> get(String name, BiFunction<String, String, T> parser) {
-        return Optional.ofNullable(values.get(name)).map(given -> {
-            try {
-                return parser.apply(given.where() + "--" + name, given.value());
-            } catch (CliException bad) {
-                throw bad.inSlurm("Invalid --" + name + " specification");
+    public <T> Optional<T> get(OptionKey key, BiFunction<String, String, T> parser) {
+        return syntax.resolve(key)
+                .flatMap(option -> Optional.ofNullable(values.get(option)).map(given -> {
+                    try {
+                        return parser.apply(given.where() + "--" + option, given.value());
+                    } catch (CliException bad) {
+                        throw bad.inSlurm("Invalid --" + option + " specification");
+                    }
+                }));
+    }
+
+    /** Throws a usage error if the option is given. */
+    public void refuse(OptionKey key, String expected) {
+        syntax.resolve(key).ifPresent(option -> {
+            Given given = values.get(option);
+            if (given != null) {
+                throw Values.bad(given.where() + "--" + option, given.value(), expected);
             }
         });
     }
 
-    /** Throws a usage error if the option is given. */
-    public void refuse(String name, String expected) {
-        Given given = values.get(name);
-        if (given != null) {
-            throw Values.bad(given.where() + "--" + name, given.value(), expected);
-        }
-    }
-
     /** Returns the option's value, which must be a positive number. */
-    public Optional<Integer> count(String name) {
-        return get(name, (option, value) -> Values.count(option, value, 1));
+    public Optional<Integer> count(OptionKey key) {
+        return get(key, (option, value) -> Values.count(option, value, 1));
     }
 
-    public List<String> list(String name) {
-        return Values.list(get(name).orElse(""));
+    public List<String> list(OptionKey key) {
+        return Values.list(get(key).orElse(""));
     }
 
     /** As in Slurm, a value with a slash names a file of hosts. */
-    public List<String> hosts(String name) {
-        return hostsInOrder(name).stream().distinct().toList();
+    public List<String> hosts(OptionKey key) {
+        return hostsInOrder(key).stream().distinct().toList();
     }
 
     /** Returns the hosts as {@link #hosts} does, but with repetitions, for which {@code HOST*COUNT} is short. */
-    public List<String> hostsInOrder(String name) {
-        return get(name, (option, text) -> repeated(option, text.contains("/") ? hostFile(option, text) : text))
+    public List<String> hostsInOrder(OptionKey key) {
+        return get(key, (option, text) -> repeated(option, text.contains("/") ? hostFile(option, text) : text))
                 .orElse(List.of());
     }
 

@@ -5,6 +5,7 @@ import io.surestate.command.input.Values;
 import io.surestate.slurm.format.AccountingTable;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SreportOption;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +37,8 @@ public final class UsageReport {
     public UsageReport(SlurmOptions options, ReportRequest request) {
         this.options = options;
         this.request = request;
-        this.time = options.get("time", TimeFormat::parse).orElse(TimeFormat.MINUTES);
-        this.resources = options.get("tres", ReportedTres::parse).orElse(List.of(ReportedTres.CPU));
+        this.time = options.get(SreportOption.TIME, TimeFormat::parse).orElse(TimeFormat.MINUTES);
+        this.resources = options.get(SreportOption.TRES, ReportedTres::parse).orElse(List.of(ReportedTres.CPU));
     }
 
     /**
@@ -62,8 +63,8 @@ public final class UsageReport {
                 all.byUser(resources.get(0)).stream().limit(all.topCount()).toList();
         };
         AccountingTable<Row> table = new AccountingTable<>(columns(cluster, sums), format(kind), options);
-        if (!options.has("noheader")) {
-            List.of(RULE, title(kind, all), time.heading(options.has("tres")), RULE)
+        if (!options.has(SreportOption.NOHEADER)) {
+            List.of(RULE, title(kind, all), time.heading(options.has(SreportOption.TRES)), RULE)
                     .forEach(out::println);
         }
         table.print(
@@ -85,8 +86,8 @@ public final class UsageReport {
     }
 
     private String format(Kind kind) {
-        String tres = options.has("tres") ? "TresName," : "";
-        String used = tres + (options.has("tres") ? "Used" : "Used,Energy");
+        String tres = options.has(SreportOption.TRES) ? "TresName," : "";
+        String used = tres + (options.has(SreportOption.TRES) ? "Used" : "Used,Energy");
         String usual = switch (kind) {
             case UTILIZATION -> "Cluster," + tres + "Allocated,Down,PlannedDown,Idle,Planned,Reported";
             case ACCOUNT_BY_USER -> "Cluster,Accounts,Login,Proper," + used;

@@ -17,6 +17,7 @@ import io.surestate.command.input.Values;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.MultiProgram;
 import io.surestate.slurm.batch.TaskCounts;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -162,13 +163,13 @@ public record JobComponents(List<JobAllocation> all) {
     }
 
     private List<Integer> groupsOf(SlurmOptions options, int position) {
-        if (!options.list("het-group").isEmpty()) {
-            return options.list("het-group").stream()
+        if (!options.list(JobOption.HET_GROUP).isEmpty()) {
+            return options.list(JobOption.HET_GROUP).stream()
                     .flatMap(this::range)
                     .distinct()
                     .toList();
         }
-        List<String> named = options.hosts("nodelist");
+        List<String> named = options.hosts(JobOption.NODELIST);
         int usual = Math.min(position, all.size() - 1);
         return List.of(IntStream.concat(IntStream.of(usual), IntStream.range(0, all.size()))
                 .filter(group -> all.get(group).hosts().stream().anyMatch(host -> host.isIn(named)))

@@ -5,6 +5,7 @@ import io.surestate.api.Words;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.batch.Distribution;
 import io.surestate.slurm.batch.TaskCounts;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
             return ofHostList(options, candidates);
         }
         Optional<Integer> requested = options.get(
-                        "nodes", (option, text) -> nodes(option, text, candidates.size(), job))
+                        JobOption.NODES, (option, text) -> nodes(option, text, candidates.size(), job))
                 .or(() -> changedByScript(job, job.hosts().size(), "SLURM_JOB_NUM_NODES", "SLURM_NNODES"));
         int available = requested.orElse(candidates.size());
         if (available == 0 || available > candidates.size()) {
@@ -39,8 +40,8 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
                     Integer.toString(available),
                     "1 or more of the " + candidates.size() + " that this step can use");
         }
-        Optional<Integer> perNode = options.count("ntasks-per-node");
-        int tasks = options.count("ntasks")
+        Optional<Integer> perNode = options.count(JobOption.NTASKS_PER_NODE);
+        int tasks = options.count(JobOption.NTASKS)
                 .or(() -> perNode.map(each -> Values.count("--ntasks", Long.toString((long) each * available), 1)))
                 .orElseGet(() -> usualTasks(options, job, candidates.subList(0, available)));
         int needed = perNode.map(each -> Values.divideUp(tasks, each)).orElse(available);
@@ -53,7 +54,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
 
         int capacity =
                 candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow()
-                        / options.count("cpus-per-task").orElse(1);
+                        / options.count(JobOption.CPUS_PER_TASK).orElse(1);
         int filled = distribution.packs()
                 ? Math.min(needed, Values.divideUp(tasks, Math.max(1, perNode.orElse(capacity))))
                 : needed;
@@ -75,7 +76,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
 
     /** Returns the number of the job's tasks on these nodes, unless the script has set another number. */
     private static int usualTasks(SlurmOptions options, JobAllocation job, List<JobAllocation.Host> hosts) {
-        Optional<Integer> fillingCpus = options.count("cpus-per-task")
+        Optional<Integer> fillingCpus = options.count(JobOption.CPUS_PER_TASK)
                 .filter(cpus -> job.mode().fillsCpusWithTasks()
                         && job.variable("SLURM_NTASKS").isEmpty())
                 .map(cpus -> hosts.stream()
@@ -117,8 +118,8 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
     }
 
     private static RankLayout ofHostList(SlurmOptions options, List<JobAllocation.Host> candidates) {
-        List<String> names = options.hostsInOrder("nodelist");
-        int tasks = options.count("ntasks").orElse(names.size());
+        List<String> names = options.hostsInOrder(JobOption.NODELIST);
+        int tasks = options.count(JobOption.NTASKS).orElse(names.size());
         if (tasks > names.size()) {
             throw Values.bad("--ntasks", Integer.toString(tasks), "at most the " + names.size() + " hosts of the list");
         }
@@ -138,15 +139,15 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
     }
 
     private static List<JobAllocation.Host> candidates(SlurmOptions options, List<JobAllocation.Host> hosts) {
-        Set<String> wanted = Set.copyOf(options.hosts("nodelist"));
-        Set<String> excluded = Set.copyOf(options.hosts("exclude"));
+        Set<String> wanted = Set.copyOf(options.hosts(JobOption.NODELIST));
+        Set<String> excluded = Set.copyOf(options.hosts(JobOption.EXCLUDE));
         for (String name : wanted) {
             if (hosts.stream().noneMatch(host -> host.isIn(List.of(name)))) {
                 throw Values.bad("--nodelist", name, "nodes of this job");
             }
         }
         return hosts.stream()
-                .skip(options.get("relative", (option, text) -> Values.count(option, text, 0))
+                .skip(options.get(JobOption.RELATIVE, (option, text) -> Values.count(option, text, 0))
                         .orElse(0))
                 .filter(host -> (wanted.isEmpty() || host.isIn(wanted)) && !host.isIn(excluded))
                 .toList();

@@ -11,6 +11,7 @@ import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.script.CallerLimits;
 import io.surestate.slurm.batch.PropagatedLimits;
+import io.surestate.slurm.batch.SbatchOptions;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.EOFException;
 import java.io.IOException;
@@ -75,7 +76,9 @@ final class RelayedStep {
         return ByteString.copyFromUtf8(String.join(
                 "\0",
                 "running-steps " + journal.runningSteps(),
-                "limits " + PropagatedLimits.of(CallerLimits.parse("", limits, Map.of()), new SlurmOptions()),
+                "limits "
+                        + PropagatedLimits.of(
+                                CallerLimits.parse("", limits, Map.of()), new SlurmOptions(SbatchOptions.SRUN)),
                 "variable SLURM_STEP_NODELIST=" + host.address(),
                 ""));
     }

@@ -4,6 +4,7 @@ import io.surestate.api.Signals;
 import io.surestate.api.StepProtocol;
 import io.surestate.command.CliContext;
 import io.surestate.slurm.SlurmMode;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -38,8 +39,9 @@ public final class SrunSignals {
 
     /** By default, SIGINT keeps its effect of ending srun and so the step. */
     public void trap(SlurmMode mode) {
-        boolean interrupts =
-                mode.needsSecondInterrupt() || options.has("disable-status") || options.has("quit-on-interrupt");
+        boolean interrupts = mode.needsSecondInterrupt()
+                || options.has(JobOption.DISABLE_STATUS)
+                || options.has(JobOption.QUIT_ON_INTERRUPT);
         context.caller().trapSignals(interrupts ? List.of("USR1", "USR2", "INT") : List.of("USR1", "USR2"), name -> {
             if (name.equals("INT")) {
                 interrupt();
@@ -51,12 +53,12 @@ public final class SrunSignals {
 
     private void interrupt() {
         boolean repeated = isRepeated();
-        if (!repeated && !options.has("quit-on-interrupt") && !options.has("disable-status")) {
+        if (!repeated && !options.has(JobOption.QUIT_ON_INTERRUPT) && !options.has(JobOption.DISABLE_STATUS)) {
             context.err()
                     .println("srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=" + step + ": running");
             return;
         }
-        boolean ends = repeated || options.has("quit-on-interrupt");
+        boolean ends = repeated || options.has(JobOption.QUIT_ON_INTERRUPT);
         context.err()
                 .println("srun: sending Ctrl-C to StepId=" + step + (ends ? "\nsrun: forcing job termination" : ""));
         if (ends) {

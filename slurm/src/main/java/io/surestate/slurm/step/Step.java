@@ -9,6 +9,8 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.batch.ContainerOptions;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,46 +55,49 @@ public final class Step {
 
     /** Returns the highest exit code of the tasks. */
     public int run() {
-        if (options.has("pty")) {
-            if (options.count("ntasks").orElse(1) > 1) {
+        if (options.has(JobOption.PTY)) {
+            if (options.count(JobOption.NTASKS).orElse(1) > 1) {
                 warn("--pty runs the command once; start the other tasks with srun from there");
             }
-            Stream.of("ntasks", "nodes").forEach(name -> options.put(name, "1"));
-            options.put("preserve-env", "");
+            Stream.of(JobOption.NTASKS, JobOption.NODES).forEach(option -> options.put(option, "1"));
+            options.put(JobOption.PRESERVE_ENV, "");
         }
         List<StepPart> parts = JobComponents.read(job, connection).partsFor(options);
         List<StepRequest> requests = parts.stream().map(StepPart::request).toList();
         List<String> ofJobs = Stream.of(
-                        "stop-grace",
-                        "stall-timeout",
-                        "stall-pattern",
-                        "type",
-                        "begin",
-                        "deadline",
-                        "dependency",
-                        "signal",
-                        "constraint",
-                        "cpu-freq",
-                        "tmp",
-                        "ports")
+                        JobOption.STOP_GRACE,
+                        JobOption.STALL_TIMEOUT,
+                        JobOption.STALL_PATTERN,
+                        JobOption.TYPE,
+                        JobOption.BEGIN,
+                        JobOption.DEADLINE,
+                        JobOption.DEPENDENCY,
+                        JobOption.SIGNAL,
+                        JobOption.CONSTRAINT,
+                        JobOption.CPU_FREQ,
+                        JobOption.TMP,
+                        JobOption.PORTS)
                 .filter(options::has)
+                .map(Option::name)
                 .toList();
         if (!ofJobs.isEmpty()) {
             warn("ignored in a step: --" + String.join(", --", ofJobs));
         }
-        if (options.has("resv-ports") && job.variable("SLURM_STEP_RESV_PORTS").isEmpty()) {
+        if (options.has(JobOption.RESV_PORTS)
+                && job.variable("SLURM_STEP_RESV_PORTS").isEmpty()) {
             warn("ignored in a step: --resv-ports; give it to sbatch or salloc");
         }
-        if (options.has("test-only")) {
+        if (options.has(JobOption.TEST_ONLY)) {
             return ExitCode.DONE;
         }
         try (Slots slots = new Slots(
                 job.state(),
-                options.has("overlap")
+                options.has(JobOption.OVERLAP)
                         || job.environment().containsKey("SURESTATE_STEP")
                         || job.variable("SLURM_OVERLAP").equals("1"))) {
             List<Slots.Share> shares = slots.tryTake(requests);
-            Optional<Integer> patience = options.get("immediate").map(seconds -> Integer.valueOf("0" + seconds));
+            Optional<Integer> patience =
+                    options.get(JobOption.IMMEDIATE).map(seconds -> Integer.valueOf("0" + seconds));
             for (long polls = pollsInQueue(); shares.isEmpty(); polls++) {
                 if (patience.isPresent() && POLL_INTERVAL.multipliedBy(polls).toSeconds() >= patience.get()) {
                     return Immediate.refuse(
@@ -130,20 +135,20 @@ public final class Step {
                 .toList();
         journal.start(plans.get(0).name(), shares, plans.get(0).timeLimit().orElse(Duration.ZERO));
         boolean single = shares.size() == 1 && shares.get(0).tasks() == 1;
-        String mpi = options.get("mpi").orElse("").toLowerCase(Locale.ROOT);
+        String mpi = options.get(JobOption.MPI).orElse("").toLowerCase(Locale.ROOT);
         boolean servesMpi = single ? mpi.equals("pmi2") : !mpi.equals("none");
         List<String> openMpi = servesMpi && !single
                 ? new OpenMpiDetection(CommandFiles.of(
                                 job.variable("PATH"), plans.get(0).directory()))
                         .fields(parts, mpi)
                 : List.of();
-        if (!options.has("pty")) {
+        if (!options.has(JobOption.PTY)) {
             List<Integer> partOfNode = partOfNode(parts);
             for (int node = 0; node < shares.size(); node++) {
                 plans.get(partOfNode.get(node)).truncateFiles(node);
             }
         }
-        boolean needsSession = options.has("pty")
+        boolean needsSession = options.has(JobOption.PTY)
                 || shares.stream().anyMatch(share -> !job.isLocal(share.host()))
                 || parts.stream().anyMatch(part -> container(part).isPresent());
         session = needsSession ? Optional.of(job.connect(connection)) : Optional.empty();
@@ -155,7 +160,7 @@ public final class Step {
                         .map(share -> remote(share, journal))
                         .toList());
         try (relay) {
-            if (options.has("verbose")) {
+            if (options.has(JobOption.VERBOSE)) {
                 shares.forEach(share -> context.err()
                         .println("srun: launching StepId=" + journal.slurmId() + " on host "
                                 + share.host().name() + ", " + share.tasks() + " tasks: "
@@ -164,7 +169,7 @@ public final class Step {
             if (!startContainers(parts, shares, journal)) {
                 return ExitCode.REFUSED;
             }
-            if (options.has("pty")) {
+            if (options.has(JobOption.PTY)) {
                 return remote(shares.get(0), journal).runOnTerminal(plans.get(0).encode(0, false, List.of()));
             }
             if (!servesMpi) {
@@ -219,7 +224,7 @@ public final class Step {
         boolean direct = single
                 && allLocal
                 && !context.interactive()
-                && plan.sharedFile("input").isEmpty();
+                && plan.sharedFile(JobOption.INPUT).isEmpty();
         Optional<InputChunks> chunks =
                 direct || !plan.forwardsInput() ? Optional.empty() : Optional.of(openInput(plan));
         Optional<ByteString> whole = chunks.flatMap(InputChunks::whole);
@@ -264,8 +269,8 @@ public final class Step {
     }
 
     private InputChunks openInput(StepPlan plan) {
-        return plan.sharedFile("input")
-                .filter(file -> plan.isShared("input"))
+        return plan.sharedFile(JobOption.INPUT)
+                .filter(file -> plan.isShared(JobOption.INPUT))
                 .map(file -> InputChunks.ofFile(context, file))
                 .orElseGet(() -> InputChunks.ofStandardInput(context));
     }

@@ -15,6 +15,8 @@ import io.surestate.slurm.batch.PropagatedLimits;
 import io.surestate.slurm.batch.SbatchOptions;
 import io.surestate.slurm.batch.SingletonGuard;
 import io.surestate.slurm.batch.TaskCounts;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
 
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
 final class StepPlan {
-    private static final List<String> HOOKS = List.of("task-prolog", "task-epilog");
+    private static final List<Option> HOOKS = List.of(JobOption.TASK_PROLOG, JobOption.TASK_EPILOG);
 
     /** An agent runs this instead if it would otherwise pass over the commands of ranks, or their hooks. */
     private static final List<String> OUTDATED_AGENT = List.of(
@@ -66,7 +68,7 @@ final class StepPlan {
     }
 
     Path directory() {
-        return Path.of(options.get("chdir").orElse("")).toAbsolutePath();
+        return Path.of(options.get(JobOption.CHDIR).orElse("")).toAbsolutePath();
     }
 
     /**
@@ -81,10 +83,10 @@ final class StepPlan {
         if (hasCommandPerRank()) {
             fields.add("program " + part.command().get(0));
         }
-        for (String hook : HOOKS) {
+        for (Option hook : HOOKS) {
             hook(hook).ifPresent(program -> fields.add(hook + " " + program));
         }
-        if (options.has("unbuffered")) {
+        if (options.has(JobOption.UNBUFFERED)) {
             fields.add("unbuffered 1");
         }
         // A task's own directory exists on its node only.
@@ -126,10 +128,10 @@ final class StepPlan {
 
     private boolean hasCommandPerRank() {
         return part.programs().isPresent()
-                || HOOKS.stream().anyMatch(name -> hook(name).isPresent());
+                || HOOKS.stream().anyMatch(option -> hook(option).isPresent());
     }
 
-    private Optional<String> hook(String option) {
+    private Optional<String> hook(Option option) {
         return options.get(option)
                 .filter(program -> !program.isEmpty() && !program.equals("none"))
                 .map(program -> Files.isRegularFile(Path.of(program))
@@ -139,29 +141,31 @@ final class StepPlan {
 
     /** Returns the step's {@code --job-name}, or else the name of its program. */
     String name() {
-        return options.get("job-name").orElse(options.operands().get(0).replaceFirst("(?s).*/", ""));
+        return options.get(JobOption.JOB_NAME).orElse(options.operands().get(0).replaceFirst("(?s).*/", ""));
     }
 
     Optional<Duration> timeLimit() {
-        return options.get("time", Times::limitMillis)
+        return options.get(JobOption.TIME, Times::limitMillis)
                 .filter(millis -> millis > 0)
                 .map(Duration::ofMillis);
     }
 
     Optional<Duration> waitAfterFirstTask() {
-        return options.get("wait", (option, text) -> Values.count(option, text, 0))
+        return options.get(JobOption.WAIT_SECONDS, (option, text) -> Values.count(option, text, 0))
                 .filter(seconds -> seconds > 0)
                 .map(Duration::ofSeconds);
     }
 
     /** Returns whether each task is to see only some of its node's GPUs. */
     private boolean bindsGpus() {
-        return !options.get("gpu-bind").orElse(job.variable("SLURM_GPU_BIND")).endsWith("none");
+        return !options.get(JobOption.GPU_BIND)
+                .orElse(job.variable("SLURM_GPU_BIND"))
+                .endsWith("none");
     }
 
     boolean killsOnBadExit() {
-        String usual = options.has(ContainerOptions.AS_TASKS) ? "1" : "0";
-        return !options.get("kill-on-bad-exit")
+        String usual = options.has(JobOption.AS_TASKS) ? "1" : "0";
+        return !options.get(JobOption.KILL_ON_BAD_EXIT)
                 .orElse(job.environment().getOrDefault("SLURM_KILL_BAD_EXIT", usual))
                 .equals("0");
     }
@@ -183,10 +187,10 @@ final class StepPlan {
                         TaskCounts.format(
                                 shares.stream().map(Slots.Share::tasks).toList()))
                 .forEach((names, value) -> Stream.of(names.split(" ", -1))
-                        .filter(name -> name.startsWith("STEP") || !options.has("preserve-env"))
+                        .filter(name -> name.startsWith("STEP") || !options.has(JobOption.PRESERVE_ENV))
                         .forEach(name -> env.put("SLURM_" + name, value)));
-        for (String name : List.of("cpus-per-task", "ntasks-per-node")) {
-            options.get(name).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", name), value));
+        for (Option name : List.of(JobOption.CPUS_PER_TASK, JobOption.NTASKS_PER_NODE)) {
+            options.get(name).ifPresent(value -> env.put(name.asVariable("SLURM_"), value));
         }
         Slots.Share share = shares.get(node);
         env.put(
@@ -200,7 +204,7 @@ final class StepPlan {
             env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");
         }
         env.putAll(Distribution.of(options).variables());
-        if (options.has("overcommit")) {
+        if (options.has(JobOption.OVERCOMMIT)) {
             env.put("SLURM_OVERCOMMIT", "1");
         }
         env.put("SLURM_GTIDS", share.ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
@@ -210,7 +214,7 @@ final class StepPlan {
 
     /** Open MPI 4 concludes from {@code SLURM_STEP_ID} that it has a launcher, and then cannot run alone. */
     private boolean hasStepId() {
-        if (tasks > 1 && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
+        if (tasks > 1 && !options.get(JobOption.MPI).orElse("").equalsIgnoreCase("none")) {
             return true;
         }
         CommandFiles files = CommandFiles.of(job.variable("PATH"), directory());
@@ -229,9 +233,9 @@ final class StepPlan {
                     .orElseGet(options::operands)
                     .forEach(word -> fields.add("word " + word));
         }
-        if (options.has("label")) {
+        if (options.has(JobOption.LABEL)) {
             fields.add("label " + " ".repeat(Integer.toString(tasks - 1).length() - rank.length()) + rank + ": ");
-        } else if (tasks > 1 && options.has(ContainerOptions.AS_TASKS)) {
+        } else if (tasks > 1 && options.has(JobOption.AS_TASKS)) {
             fields.add("prefix [main/" + rank + "] ");
         }
         int own = request.gpusPerTask();
@@ -239,36 +243,36 @@ final class StepPlan {
             (own == 0 ? share.gpus() : share.gpus().subList(local * own, (local + 1) * own))
                     .forEach(gpu -> fields.add("gpu " + gpu));
         }
-        for (String stream : List.of("output", "error")) {
+        for (Option stream : List.of(JobOption.OUTPUT, JobOption.ERROR)) {
             file(stream, node, local).ifPresent(file -> fields.add(stream + " " + file));
         }
-        if (!isShared("input") || options.list("input").contains("none")) {
-            file("input", node, local).ifPresent(file -> fields.add("input " + file));
+        if (!isShared(JobOption.INPUT) || options.list(JobOption.INPUT).contains("none")) {
+            file(JobOption.INPUT, node, local).ifPresent(file -> fields.add("input " + file));
         }
     }
 
     /** Returns whether all tasks have the same file for this stream, or all none. */
-    boolean isShared(String stream) {
+    boolean isShared(Option stream) {
         return mode(stream)
                 .filter(mode -> isTask(mode) || FileNames.isPerTask(mode))
                 .isEmpty();
     }
 
     /** Returns the first task's file for this stream. */
-    Optional<Path> sharedFile(String stream) {
+    Optional<Path> sharedFile(Option stream) {
         return file(stream, 0, 0).map(directory()::resolve);
     }
 
     /** Returns whether tasks read what srun reads, from its standard input or from one file. */
     boolean forwardsInput() {
-        return mode("input")
+        return mode(JobOption.INPUT)
                 .filter(mode -> mode.equals("none") || FileNames.isPerTask(mode))
                 .isEmpty();
     }
 
-    private Optional<String> mode(String stream) {
+    private Optional<String> mode(Option stream) {
         return options.get(stream)
-                .or(() -> options.get("output").filter(mode -> stream.equals("error")))
+                .or(() -> options.get(JobOption.OUTPUT).filter(mode -> stream == JobOption.ERROR))
                 .map(mode -> mode.equals("-") ? "all" : mode);
     }
 
@@ -278,11 +282,11 @@ final class StepPlan {
 
     /** Empties the existing output files of one node's tasks before any starts, since the nodes append to them. */
     void truncateFiles(int node) throws IOException {
-        if (options.get("open-mode", SbatchOptions::appends).orElse(false)) {
+        if (options.get(JobOption.OPEN_MODE, SbatchOptions::appends).orElse(false)) {
             return;
         }
         for (int local = 0; local < shares.get(node).tasks(); local++) {
-            for (String stream : List.of("output", "error")) {
+            for (Option stream : List.of(JobOption.OUTPUT, JobOption.ERROR)) {
                 Optional<Path> existing =
                         file(stream, node, local).map(directory()::resolve).filter(Files::isRegularFile);
                 if (existing.isPresent()) {
@@ -296,7 +300,7 @@ final class StepPlan {
     }
 
     /** Returns a task's file for this stream, or empty if the task uses the stream of srun. */
-    private Optional<String> file(String stream, int node, int local) {
+    private Optional<String> file(Option stream, int node, int local) {
         String number = job.variable("SLURM_JOB_ID");
         Slots.Share share = shares.get(node);
         return mode(stream)

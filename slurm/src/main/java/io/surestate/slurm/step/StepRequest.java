@@ -3,6 +3,8 @@ package io.surestate.slurm.step;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.Gres;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Optional;
@@ -37,14 +39,14 @@ record StepRequest(
                 .findFirst()
                 .map(Integer::valueOf)
                 .orElse(1);
-        int cpusPerTask = options.count("cpus-per-task").orElse(Math.max(1, Math.min(inherited, cpus / most)));
-        int gpusPerNode = gpus(options, "gpus-per-node")
-                .or(() -> options.get("gres", Gres::parse).map(Gres::gpus))
-                .orElse(Values.divideUp(gpus(options, "gpus").orElse(0), nodes));
-        int gpusPerTask = gpus(options, "gpus-per-task")
-                .or(() -> options.get("gpu-bind").flatMap(Gres::boundPerTask))
+        int cpusPerTask = options.count(JobOption.CPUS_PER_TASK).orElse(Math.max(1, Math.min(inherited, cpus / most)));
+        int gpusPerNode = gpus(options, JobOption.GPUS_PER_NODE)
+                .or(() -> options.get(JobOption.GRES, Gres::parse).map(Gres::gpus))
+                .orElse(Values.divideUp(gpus(options, JobOption.GPUS).orElse(0), nodes));
+        int gpusPerTask = gpus(options, JobOption.GPUS_PER_TASK)
+                .or(() -> options.get(JobOption.GPU_BIND).flatMap(Gres::boundPerTask))
                 .orElseGet(() -> gpusPerNode > 0 ? 0 : Math.min(gpus / most, inheritedGpusPerTask(job)));
-        if (!options.has("overcommit")) {
+        if (!options.has(JobOption.OVERCOMMIT)) {
             require("CPUs", (long) most * cpusPerTask, cpus);
         }
         long gpusNeeded = Math.max(gpusPerNode, (long) most * gpusPerTask);
@@ -62,8 +64,8 @@ record StepRequest(
                 .orElseGet(() -> Gres.gpus(Gres.parseGpus("SLURM_GPUS_PER_TASK", job.variable("SLURM_GPUS_PER_TASK"))));
     }
 
-    private static Optional<Integer> gpus(SlurmOptions options, String name) {
-        return options.get(name, Gres::parseGpus).map(Gres::gpus);
+    private static Optional<Integer> gpus(SlurmOptions options, Option option) {
+        return options.get(option, Gres::parseGpus).map(Gres::gpus);
     }
 
     private static void require(String what, long needed, int held) {

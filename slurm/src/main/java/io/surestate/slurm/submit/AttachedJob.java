@@ -19,6 +19,7 @@ import io.surestate.command.follow.PollInterval;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.options.JobOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,7 @@ public final class AttachedJob {
             if (pending && hasRunOut(waitedMillis - (reply.getPendingReason().isEmpty() ? BUSY_SCHEDULER_MILLIS : 0))) {
                 return Optional.empty();
             }
-            if (!log.options().has("quiet")) {
+            if (!log.options().has(JobOption.QUIET)) {
                 reason.observe(reply);
             }
             context.pause().sleep(interval.next());
@@ -81,7 +82,7 @@ public final class AttachedJob {
 
     private boolean hasRunOut(long waitedMillis) {
         return log.options()
-                .get("immediate")
+                .get(JobOption.IMMEDIATE.ifDeclared())
                 .filter(seconds -> waitedMillis
                         >= Math.max(
                                 DECISION_MILLIS,

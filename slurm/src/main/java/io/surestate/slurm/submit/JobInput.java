@@ -8,6 +8,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.step.InputChunks;
 import io.surestate.slurm.step.InputFeed;
@@ -39,8 +40,11 @@ public final class JobInput {
 
     /** Opens the input, or returns empty if there is nothing to forward. */
     public static Optional<JobInput> open(CliContext context, SlurmOptions options) {
-        String mode = options.get("input").orElse("all");
-        if (options.has("pty") || options.has("test-only") || mode.equals("none") || mode.contains("%")) {
+        String mode = options.get(JobOption.INPUT).orElse("all");
+        if (options.has(JobOption.PTY)
+                || options.has(JobOption.TEST_ONLY)
+                || mode.equals("none")
+                || mode.contains("%")) {
             return Optional.empty();
         }
         InputChunks chunks =

@@ -15,6 +15,7 @@ import io.surestate.slurm.batch.ExportedEnvironment;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.job.JobSelection;
 import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,9 +25,6 @@ import java.util.UUID;
 
 /** Starts a step in a job from outside it, by running {@code srun} in the job's first task through the agent's {@code surestate-join}. */
 public final class JoinedJob {
-
-    /** The srun in the job gets this option, since it is in the right job however {@code --jobid} spells the id. */
-    public static final String OPTION = "surestate-joined";
 
     private final CliContext context;
     private final Session session;
@@ -71,7 +69,7 @@ public final class JoinedJob {
         }
         List<String> words = new ArrayList<>(List.of(StepProtocol.JOIN_PROGRAM, "srun", id));
         words.addAll(arguments);
-        return remote.run(task, words, true, options.has("pty"));
+        return remote.run(task, words, true, options.has(JobOption.PTY));
     }
 
     private byte[] describe(SlurmOptions options, Submitter submitter) {

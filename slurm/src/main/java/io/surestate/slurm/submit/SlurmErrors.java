@@ -9,6 +9,7 @@ import io.surestate.command.CliException;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.InputVariables;
 import io.surestate.slurm.batch.TemporaryDisk;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Collection;
 import java.util.Locale;
@@ -54,10 +55,10 @@ public final class SlurmErrors {
 
     private static String cause(SlurmOptions options, TaskGroup group, ClusterQueries cluster) {
         Map<String, NodeSpec> nodes = cluster.hardware();
-        if (!nodes.keySet().containsAll(options.hosts("nodelist"))) {
+        if (!nodes.keySet().containsAll(options.hosts(JobOption.NODELIST))) {
             return "Invalid node name specified";
         }
-        if (Stream.of(options.get("constraint").orElse("").split("[&|,()\\[\\]]", -1))
+        if (Stream.of(options.get(JobOption.CONSTRAINT).orElse("").split("[&|,()\\[\\]]", -1))
                 .anyMatch(feature -> feature.matches("[\\w.-]+") && !exists(feature, nodes.values()))) {
             return "Invalid feature specification";
         }

@@ -27,7 +27,9 @@ import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.job.JobRecord;
 import io.surestate.slurm.job.JobSelection;
 import io.surestate.slurm.job.SlurmState;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SqueueOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +93,7 @@ public final class SlurmSubmission {
     }
 
     private Job submit(Job.Builder job, Verbosity log) {
-        boolean testOnly = log.options().has("test-only");
+        boolean testOnly = log.options().has(JobOption.TEST_ONLY);
         SubmitJobResponse reply = session.call(
                 JobsGrpc.getSubmitJobMethod(),
                 SubmitJobRequest.newBuilder()
@@ -123,7 +125,7 @@ public final class SlurmSubmission {
         if (succeeds(job)) {
             return ExitCode.DONE;
         }
-        return new JobSelection(cluster, new SlurmOptions())
+        return new JobSelection(cluster, new SlurmOptions(SqueueOption.SYNTAX))
                 .byId(List.of(job.getUid()), true).stream()
                         .filter(one -> !JobSelection.isArray(one) && SlurmState.of(one) != SlurmState.COMPLETED)
                         .map(one -> new JobRecord(one, "", cluster).exit())

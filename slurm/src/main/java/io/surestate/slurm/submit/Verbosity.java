@@ -5,18 +5,21 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.input.Times;
 import io.surestate.manifest.Quantity;
 import io.surestate.slurm.format.SlurmText;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.PrintStream;
+import java.util.Comparator;
 import java.util.Locale;
 
 /** Prints what sbatch, srun and salloc say beside their results: nothing with {@code -Q}, and more with each {@code -v}. */
 public record Verbosity(String command, SlurmOptions options, PrintStream err) {
     private boolean reaches(int level) {
-        return options.count("verbose").orElse(0) >= level;
+        return options.count(JobOption.VERBOSE).orElse(0) >= level;
     }
 
     public void info(String text) {
-        if (!options.has("quiet")) {
+        if (!options.has(JobOption.QUIET)) {
             err.println(command + ": " + text);
         }
     }
@@ -33,20 +36,20 @@ public record Verbosity(String command, SlurmOptions options, PrintStream err) {
             return;
         }
         verbose("defined options");
-        options.names().stream()
-                .sorted()
-                .forEach(name -> verbose(String.format(Locale.ROOT, "%-20s: %s", name, value(name))));
+        options.given().stream()
+                .sorted(Comparator.comparing(Option::name))
+                .forEach(option -> verbose(String.format(Locale.ROOT, "%-20s: %s", option, value(option))));
         verbose("end of defined options");
     }
 
-    private String value(String name) {
-        if (name.equals("time")) {
-            long millis = options.get(name, Times::limitMillis).orElseThrow();
+    private String value(Option option) {
+        if (option == JobOption.TIME) {
+            long millis = options.get(option, Times::limitMillis).orElseThrow();
             return millis == 0 ? "UNLIMITED" : SlurmText.duration(millis);
         }
         // Its values may be secrets.
-        String value = options.get(name)
-                .map(text -> name.equals("export") ? text.replaceAll("=.*", "=...") : text)
+        String value = options.get(option)
+                .map(text -> option == JobOption.EXPORT ? text.replaceAll("=.*", "=...") : text)
                 .orElse("");
         return value.isEmpty() ? "set" : value;
     }

@@ -3,6 +3,7 @@ package io.surestate.slurm.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -72,7 +73,7 @@ class ComponentsTest {
 
     private static String describe(SlurmOptions options) {
         return options.components().stream()
-                .map(component -> component.get("ntasks").orElseThrow() + " " + component.operands())
+                .map(component -> component.get(JobOption.NTASKS).orElseThrow() + " " + component.operands())
                 .collect(Collectors.joining("; "));
     }
 }

@@ -29,7 +29,10 @@ class ContainerJobTest {
     private SbatchJob job(String options) {
         Script script = Script.of("job.sh", "#!/bin/bash -e\n#SBATCH " + options + "\necho\n");
         return new SbatchJob(
-                script, SbatchOptions.merge(script, new SlurmOptions(), submitter), submitter, new SbatchJobTest());
+                script,
+                SbatchOptions.merge(script, new SlurmOptions(SbatchOptions.SBATCH), submitter),
+                submitter,
+                new SbatchJobTest());
     }
 
     @Test

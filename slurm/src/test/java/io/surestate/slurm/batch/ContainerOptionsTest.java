@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.StepProtocol;
 import io.surestate.command.input.Submitter;
-import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
@@ -39,7 +38,7 @@ class ContainerOptionsTest {
                 variable.replace("STRICT", StepProtocol.STRICT_VARIABLE).split("=", 2);
         Map<String, String> environment = new HashMap<>(Map.of("HOME", "/home/al", "PYXIS_CONTAINER_IMAGE", "a.sqsh"));
         environment.put(parts[0], parts[1]);
-        SlurmOptions options = new OptionSyntax(ContainerOptions.DECLARATIONS).parse(List.of(words.split(" ", -1)));
+        SlurmOptions options = SbatchOptions.SRUN.parse(List.of(words.split(" ", -1)));
 
         ContainerOptions.addDefaults(options, environment);
 

@@ -3,6 +3,7 @@ package io.surestate.slurm.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,9 @@ class MultiProgramTest {
 
     @Test
     void theFileGivesTheNumberOfTasks() {
-        SlurmOptions options = new SlurmOptions();
+        SlurmOptions options = new SlurmOptions(SbatchOptions.SRUN);
         new MultiProgram("f", "0 a\n1-4 b\n", List.of()).addTasksTo(options);
-        assertThat(options.count("ntasks")).contains(5);
+        assertThat(options.count(JobOption.NTASKS)).contains(5);
     }
 
     @ParameterizedTest

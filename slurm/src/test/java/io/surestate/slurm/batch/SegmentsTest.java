@@ -59,7 +59,7 @@ class SegmentsTest {
 
     private TaskGroup sbatch(String options) {
         Script script = Script.of("job.sh", "#!/bin/sh\n#SBATCH " + options + "\n");
-        return group(SbatchOptions.merge(script, new SlurmOptions(), submitter));
+        return group(SbatchOptions.merge(script, new SlurmOptions(SbatchOptions.SBATCH), submitter));
     }
 
     private static List<String> variable(TaskGroup group) {

@@ -8,8 +8,8 @@ import io.surestate.api.v1.UsageAmounts;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.api.v1.UsageSum;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.options.OptionSyntax;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SreportOption;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UsageReportTest {
     private static final long HOUR = 3_600_000;
     private static final ZonedDateTime NOW = ZonedDateTime.parse("2027-04-02T10:00+02:00[Europe/Berlin]");
-    private static final OptionSyntax SYNTAX = new OptionSyntax("noheader|n parsable|p parsable2|P time|t= tres|T=");
 
     private static UsageAmounts hours(long cpu, long gpu) {
         return UsageAmounts.newBuilder()
@@ -50,7 +49,7 @@ class UsageReportTest {
                 .setDown(hours(10, 8))
                 .setSwitchedOff(hours(4, 0))
                 .build();
-        SlurmOptions options = SYNTAX.parse(List.of(line.split(" ", -1)));
+        SlurmOptions options = SreportOption.SYNTAX.parse(List.of(line.split(" ", -1)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new UsageReport(options, ReportRequest.parse(options.operands(), NOW))
                 .print(

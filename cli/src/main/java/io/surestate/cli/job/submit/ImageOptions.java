@@ -3,6 +3,7 @@ package io.surestate.cli.job.submit;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.input.ContainerValues;
 import io.surestate.command.input.Submitter;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Optional;
@@ -41,12 +42,12 @@ final class ImageOptions {
 
     /** A script with #SBATCH lines is translated with them. */
     void addTo(SlurmOptions options) {
-        image.ifPresent(text -> options.put("container-image", text));
+        image.ifPresent(text -> options.put(JobOption.CONTAINER_IMAGE, text));
         if (!mounts.isEmpty()) {
-            options.put("container-mounts", String.join(",", mounts));
+            options.put(JobOption.CONTAINER_MOUNTS, String.join(",", mounts));
         }
         if (!pullSecrets.isEmpty()) {
-            options.put("image-pull-secret", String.join(",", pullSecrets));
+            options.put(JobOption.IMAGE_PULL_SECRET, String.join(",", pullSecrets));
         }
     }
 }

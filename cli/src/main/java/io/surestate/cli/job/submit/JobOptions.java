@@ -8,6 +8,8 @@ import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.command.output.OutputFormat;
+import io.surestate.slurm.batch.SbatchOptions;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Collections;
 import java.util.List;
@@ -136,11 +138,11 @@ final class JobOptions {
             throw CliException.usage(
                     "--min-count: given (expected: not with #SBATCH lines, whose jobs are not elastic)");
         }
-        SlurmOptions options = new SlurmOptions();
+        SlurmOptions options = new SlurmOptions(SbatchOptions.SBATCH);
         if (!name.isEmpty()) {
-            options.put("job-name", name);
+            options.put(JobOption.JOB_NAME, name);
         }
-        count.ifPresent(tasks -> options.put("ntasks", tasks.toString()));
+        count.ifPresent(tasks -> options.put(JobOption.NTASKS, tasks.toString()));
         resources.addTo(options);
         container.addTo(options);
         scheduling.addTo(options);

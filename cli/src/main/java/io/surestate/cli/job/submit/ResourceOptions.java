@@ -14,6 +14,7 @@ import io.surestate.command.output.AutoSizeText;
 import io.surestate.command.script.CpuFrequencies;
 import io.surestate.command.script.Gres;
 import io.surestate.manifest.Quantity;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Map;
@@ -158,10 +159,12 @@ final class ResourceOptions {
     /** The counterpart of {@link #applySize} for an sbatch script. */
     void addTo(SlurmOptions options) {
         millicores()
-                .ifPresent(amount -> options.put("cpus-per-task", Integer.toString(Values.divideUp(amount, WHOLE))));
-        memoryBytes().ifPresent(bytes -> options.put("mem", Values.divideUp(bytes, (int) Values.MEBIBYTE) + "M"));
-        gpus.ifPresent(count -> options.put("gpus-per-task", count.toString()));
-        gres.ifPresent(text -> options.put("gres", text));
+                .ifPresent(amount ->
+                        options.put(JobOption.CPUS_PER_TASK, Integer.toString(Values.divideUp(amount, WHOLE))));
+        memoryBytes()
+                .ifPresent(bytes -> options.put(JobOption.MEM, Values.divideUp(bytes, (int) Values.MEBIBYTE) + "M"));
+        gpus.ifPresent(count -> options.put(JobOption.GPUS_PER_TASK, count.toString()));
+        gres.ifPresent(text -> options.put(JobOption.GRES, text));
     }
 
     private Optional<Long> millicores() {

@@ -9,6 +9,7 @@ import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.DependencyList;
 import io.surestate.manifest.Quantity;
+import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.Map;
@@ -163,8 +164,8 @@ public final class SchedulingOptions {
 
     /** Adds the options on which other sbatch options depend. */
     void addTo(SlurmOptions options) {
-        time.ifPresent(text -> options.put("time", text));
-        array.ifPresent(text -> options.put("array", text));
+        time.ifPresent(text -> options.put(JobOption.TIME, text));
+        array.ifPresent(text -> options.put(JobOption.ARRAY, text));
     }
 
     void applyTo(JobSpec.Builder spec, Submitter submitter) {

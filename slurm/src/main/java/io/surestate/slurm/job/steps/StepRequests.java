@@ -17,6 +17,7 @@ import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.job.JobSelection;
 import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.options.SlurmOptions;
+import io.surestate.slurm.options.SqueueOption;
 import io.surestate.slurm.step.JobAllocation;
 import io.surestate.slurm.step.StepNumbers;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class StepRequests {
         List<StepRow> steps;
         try (Session session = connection.open()) {
             steps = new StepLookup(context, session, new ClusterQueries(session, context))
-                    .running(List.of(id), new SlurmOptions()).stream()
+                    .running(List.of(id), new SlurmOptions(SqueueOption.SYNTAX)).stream()
                             .filter(row -> !row.isBatch())
                             .toList();
         }

@@ -26,7 +26,7 @@ public final class BatchScriptFuzzTarget implements SbatchJob.ClusterFacts {
         BatchScript.read(script, List.of(), new JobOptions(), SUBMITTER, new Random(1));
         new SbatchJob(
                         script,
-                        SbatchOptions.merge(script, new SlurmOptions(), SUBMITTER),
+                        SbatchOptions.merge(script, new SlurmOptions(SbatchOptions.SBATCH), SUBMITTER),
                         SUBMITTER,
                         new BatchScriptFuzzTarget())
                 .spec(List.of(), Map.of());
