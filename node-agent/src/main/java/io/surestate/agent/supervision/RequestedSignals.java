@@ -66,17 +66,18 @@ final class RequestedSignals {
         boolean descend = target == SignalTarget.SIGNAL_TARGET_ALL && !contained;
         Stream<Kill.Delivery> direct = (descend ? main.flatMap(root -> withDescendants(root, processes, table)) : main)
                 .map(pid -> new Kill.Delivery(signal.getNumber(), pid));
-        int carrier = StepProtocol.RANK_SIGNAL_BASE + signal.getNumber();
-        // A supervisor that is starting, or that an older agent started, would die of the carrier.
+        int realTimeSignal = StepProtocol.RANK_SIGNAL_BASE + signal.getNumber();
+        // This real-time signal asks the supervisor to signal the steps. It would kill a supervisor without a handler:
+        // one that is still starting, or that an older agent started.
         boolean toSteps = batch
                 && target != SignalTarget.SIGNAL_TARGET_SCRIPT
                 && table.signals(leader)
-                        .filter(actions -> actions.catches(carrier))
+                        .filter(actions -> actions.catches(realTimeSignal))
                         .isPresent();
-        return toSteps ? Stream.concat(direct, Stream.of(new Kill.Delivery(carrier, leader))) : direct;
+        return toSteps ? Stream.concat(direct, Stream.of(new Kill.Delivery(realTimeSignal, leader))) : direct;
     }
 
-    /** Without srun, which most signals would kill, and its tasks, which the supervisor signals. */
+    /** Leaves out srun, which most signals would kill, and its tasks, which the supervisor signals. */
     private Stream<Long> withDescendants(long root, ProcessSnapshot processes, ProcessTable table) {
         List<Long> all = Stream.concat(
                         Stream.of(root), processes.descendants(root).stream().map(ProcessId::pid))

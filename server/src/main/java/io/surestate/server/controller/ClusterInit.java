@@ -17,11 +17,11 @@ public final class ClusterInit implements Controller {
     private final InitCluster command;
     private boolean proposed;
 
-    public ClusterInit(ControllerContext at, InitCluster command) {
-        this.views = at.views();
-        this.clock = at.clock();
+    public ClusterInit(ControllerContext context, InitCluster command) {
+        this.views = context.views();
+        this.clock = context.clock();
         this.command = command;
-        this.proposals = at.proposals();
+        this.proposals = context.proposals();
     }
 
     @Override

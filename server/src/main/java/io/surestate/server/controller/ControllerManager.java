@@ -37,11 +37,11 @@ public final class ControllerManager {
     private record Timed(Controller controller, AtomicLong nanos) {}
 
     /** Controllers begin in the given order. A controller that fails to begin is a fault: this server must not stay leader. */
-    public ControllerManager(ControllerContext at, List<Controller> controllers, Consumer<Throwable> onFault) {
-        this.loop = at.loop();
-        this.readIndex = at.readIndex();
-        this.views = at.views();
-        this.monotonicNanos = at.monotonicNanos();
+    public ControllerManager(ControllerContext context, List<Controller> controllers, Consumer<Throwable> onFault) {
+        this.loop = context.loop();
+        this.readIndex = context.readIndex();
+        this.views = context.views();
+        this.monotonicNanos = context.monotonicNanos();
         this.onFault = onFault;
         controllers.forEach(this::add);
     }

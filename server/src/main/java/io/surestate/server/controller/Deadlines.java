@@ -38,10 +38,10 @@ public final class Deadlines implements Controller {
     /** Holds a revision without pending deadlines. Time alone adds none, so an idle leader need not scan its nodes again. */
     private long quietRevision;
 
-    public Deadlines(ControllerContext at, GroupCommit commit) {
-        this.views = at.views();
-        this.clock = at.clock();
-        this.proposals = at.proposals();
+    public Deadlines(ControllerContext context, GroupCommit commit) {
+        this.views = context.views();
+        this.clock = context.clock();
+        this.proposals = context.proposals();
         this.commit = commit;
     }
 

@@ -287,7 +287,7 @@ public final class SbatchJob {
         WaitOptions.applyTo(spec, options, cluster, submitter);
         options.get(JobOption.SIGNAL, WarningSignal::parse).ifPresent(signal -> {
             if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
-                spec.setTimeLimitSignal(signal.carrier());
+                spec.setTimeLimitSignal(signal.forSupervisor());
             } else {
                 submitter.warn("--signal is ignored without a --time of more than "
                         + signal.before().toSeconds() + " seconds");

@@ -31,7 +31,7 @@ record WarningSignal(String name, boolean toScript, Duration before) {
     }
 
     /** Returns what the agent sends to surestate-batch, which delivers the real signal. SIGTERM would look like a stop. */
-    TimeLimitSignal carrier() {
+    TimeLimitSignal forSupervisor() {
         return TimeLimitSignal.newBuilder()
                 .setSignal(name.equals("USR2") ? "SIGUSR2" : "SIGUSR1")
                 .setBeforeMillis(before.toMillis())

@@ -189,8 +189,8 @@ final class StepPlan {
                 .forEach((names, value) -> Stream.of(names.split(" ", -1))
                         .filter(name -> name.startsWith("STEP") || !options.has(JobOption.PRESERVE_ENV))
                         .forEach(name -> env.put("SLURM_" + name, value)));
-        for (Option name : List.of(JobOption.CPUS_PER_TASK, JobOption.NTASKS_PER_NODE)) {
-            options.get(name).ifPresent(value -> env.put(name.asVariable("SLURM_"), value));
+        for (Option option : List.of(JobOption.CPUS_PER_TASK, JobOption.NTASKS_PER_NODE)) {
+            options.get(option).ifPresent(value -> env.put(option.asVariable("SLURM_"), value));
         }
         Slots.Share share = shares.get(node);
         env.put(

@@ -37,17 +37,17 @@ final class FitCheck {
     }
 
     /** Adds a conflict for the first unavailable resource; returns true if the claim fits. */
-    boolean check(Claim claim, NodeEntry node, Amounts there) {
-        return cores(claim, node, there)
-                && devices(claim, node, there)
-                && memory(claim, node, there)
-                && named(claim, node, there);
+    boolean check(Claim claim, NodeEntry node, Amounts available) {
+        return cores(claim, node, available)
+                && devices(claim, node, available)
+                && memory(claim, node, available)
+                && named(claim, node, available);
     }
 
     /** The same check for cluster-wide resources. */
-    boolean ofCluster(Claim claim, ClusterState state, Amounts there) {
+    boolean ofCluster(Claim claim, ClusterState state, Amounts available) {
         for (Countable requested : claim.getClusterCountablesList()) {
-            long free = there.consumable(requested.getName());
+            long free = available.consumable(requested.getName());
             if (free < requested.getAmount()) {
                 Allocation holder = newest(
                         state.takersOfCluster(),
@@ -71,7 +71,7 @@ final class FitCheck {
             NodeEntry entry,
             Resources request,
             Allocation.Builder allocation,
-            ToLongFunction<DomainAmount> there) {
+            ToLongFunction<DomainAmount> available) {
         Node node = entry.node();
         DomainTable domains = state.domains();
         if (!DomainTable.grant(domains.of(node), node, request, allocation)) {
@@ -87,57 +87,58 @@ final class FitCheck {
             return true;
         }
         Allocation granted = allocation.build();
-        Optional<DomainAmount> lacking = domains.lacking(state, List.of(granted), there);
+        Optional<DomainAmount> lacking = domains.lacking(state, List.of(granted), available);
         lacking.ifPresent(amount -> conflicts.taken(
                 node.getName(),
                 amount.label(),
-                new Conflicts.Amount(amount.need(node, granted), there.applyAsLong(amount)),
+                new Conflicts.Amount(amount.need(node, granted), available.applyAsLong(amount)),
                 Allocation.getDefaultInstance(),
                 state.revision()));
         return lacking.isEmpty();
     }
 
-    private boolean cores(Claim claim, NodeEntry node, Amounts there) {
+    private boolean cores(Claim claim, NodeEntry node, Amounts available) {
         for (CoreShare core : claim.getCoresList()) {
             int id = core.getCoreId();
-            if (there.cores().milli(id) < core.getMilli()) {
-                return taken(node, "core " + id, core.getMilli(), there.cores().milli(id), a -> holdsCore(a, id));
+            if (available.cores().milli(id) < core.getMilli()) {
+                return taken(
+                        node, "core " + id, core.getMilli(), available.cores().milli(id), a -> holdsCore(a, id));
             }
         }
         return true;
     }
 
-    private boolean devices(Claim claim, NodeEntry node, Amounts there) {
+    private boolean devices(Claim claim, NodeEntry node, Amounts available) {
         for (DeviceShare device : claim.getDevicesList()) {
             int ordinal = device.getOrdinal();
-            if (there.devices().milli(ordinal) >= device.getMilli()) {
+            if (available.devices().milli(ordinal) >= device.getMilli()) {
                 continue;
             }
             if (node.quarantined(ordinal)) {
                 conflicts.quarantined(node.node().getName(), ordinal);
                 return false;
             }
-            int free = there.devices().milli(ordinal);
+            int free = available.devices().milli(ordinal);
             return taken(node, "device " + ordinal, device.getMilli(), free, a -> holdsDevice(a, ordinal));
         }
         return true;
     }
 
-    private boolean memory(Claim claim, NodeEntry node, Amounts there) {
-        return there.memoryBytes() >= claim.getMemoryBytes()
+    private boolean memory(Claim claim, NodeEntry node, Amounts available) {
+        return available.memoryBytes() >= claim.getMemoryBytes()
                 || taken(
                         node,
                         "memory",
                         claim.getMemoryBytes(),
-                        there.memoryBytes(),
+                        available.memoryBytes(),
                         a -> a.getClaim().getMemoryBytes() > 0);
     }
 
-    private boolean named(Claim claim, NodeEntry node, Amounts there) {
+    private boolean named(Claim claim, NodeEntry node, Amounts available) {
         for (Map.Entry<String, Long> requested :
                 ConsumableAmounts.of(claim).byName().entrySet()) {
             String name = requested.getKey();
-            long free = there.named().of(name);
+            long free = available.named().of(name);
             if (free < requested.getValue()) {
                 return taken(node, name, requested.getValue(), free, a -> holds(a, name));
             }

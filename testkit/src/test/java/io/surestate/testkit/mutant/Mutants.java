@@ -186,7 +186,7 @@ final class Mutants {
         return List.of(
                 TAKES_NOTHING,
                 ENTRY_TAKES_ALL,
-                core("ledger.FitCheck", "if (there.cores().milli(id) < core.getMilli()) {", "if (id < 0) {"),
+                core("ledger.FitCheck", "if (available.cores().milli(id) < core.getMilli()) {", "if (id < 0) {"),
                 core(
                         "state.Conservation",
                         "Invariants.check(problems.isEmpty(), \"conservation on node",
@@ -199,11 +199,11 @@ final class Mutants {
                 ENTRY_TAKES_ALL,
                 core(
                         "ledger.FitCheck",
-                        "if (there.cores().milli(id) < core.getMilli()) {",
-                        "if (there.cores().milli(id) + ofThisPlan(node, id) < core.getMilli()) {"),
+                        "if (available.cores().milli(id) < core.getMilli()) {",
+                        "if (available.cores().milli(id) + ofThisPlan(node, id) < core.getMilli()) {"),
                 core(
                         "ledger.FitCheck",
-                        "    private boolean devices(Claim claim, NodeEntry node, Amounts there) {",
+                        "    private boolean devices(Claim claim, NodeEntry node, Amounts available) {",
                         """
                         private int ofThisPlan(NodeEntry node, int id) {
                             return node.allocations().stream()
@@ -214,7 +214,7 @@ final class Mutants {
                                     .sum();
                         }
 
-                        private boolean devices(Claim claim, NodeEntry node, Amounts there) {"""));
+                        private boolean devices(Claim claim, NodeEntry node, Amounts available) {"""));
     }
 
     private static Edit core(String type, String find, String replacement) {

@@ -17,16 +17,17 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * One server's Raft configuration.
+ * Holds one server's Raft configuration.
  *
- * @param self id of this server, one of {@code configured}
- * @param clusterId names the group; servers of another id never talk to it
- * @param configured every voter of a new cluster, the same list on all of them; of a server that joins at least itself
- * @param joins started with --join; its log says later who votes
- * @param directory for the log and snapshots
- * @param electionTimeoutMin a follower that hears nothing this long may stand for election; the most is twice it
- * @param snapshotEveryEntries entries applied between snapshots, and kept behind one for followers that lag
- * @param segmentBytes size of one log file; the log is dropped by whole files
+ * @param self is the id of this server, which must be among {@code configured}
+ * @param clusterId names the Raft group, so that servers of different clusters never talk to each other
+ * @param configured lists the servers of the configuration file. The founders of a cluster must all have the same list, which
+ *     becomes the first set of voters. A server that joins an existing cluster needs to list only itself.
+ * @param joins is true if the server was set up with --join, and so learns the voters from the log that the leader sends it
+ * @param directory holds the log and the snapshots
+ * @param electionTimeoutMin is the shortest time without a leader after which a follower starts an election. The longest is twice that.
+ * @param snapshotEveryEntries is the number of applied entries after which a snapshot is due
+ * @param segmentBytes is the size of one log file; the log is deleted in whole files
  */
 public record RaftSettings(
         String self,

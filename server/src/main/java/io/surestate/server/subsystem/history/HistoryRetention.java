@@ -56,11 +56,11 @@ public final class HistoryRetention implements Controller {
     }
 
     /** @param reader runs what reads the store, which may wait for a disk */
-    public HistoryRetention(ControllerContext at, Executor reader) {
-        this.views = at.views();
-        this.clock = at.clock();
-        this.proposals = at.proposals();
-        this.nanos = at.monotonicNanos();
+    public HistoryRetention(ControllerContext context, Executor reader) {
+        this.views = context.views();
+        this.clock = context.clock();
+        this.proposals = context.proposals();
+        this.nanos = context.monotonicNanos();
         this.reader = reader;
     }
 

@@ -33,7 +33,7 @@ public final class PoolController implements Controller {
     /** Between two decisions, each of which costs the leader loop a snapshot of the queue. */
     private static final long DECISION_MILLIS = 500;
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final SchedulingLoop scheduling;
     private final ExpectedDemand demand;
     private final Executor planning;
@@ -42,10 +42,10 @@ public final class PoolController implements Controller {
 
     /** What is forgotten with leadership. */
     private final class Term {
-        private final long number = at.proposals().term();
+        private final long number = context.proposals().term();
         private final Autoscaler autoscaler = new Autoscaler(demand);
         private final ResultNodes results = new ResultNodes();
-        private final NodeTimeMeter meter = new NodeTimeMeter(at.clock().millis());
+        private final NodeTimeMeter meter = new NodeTimeMeter(context.clock().millis());
         private final Map<String, ProviderCalls> calls = new TreeMap<>();
         private long nextStep;
         private long restUntil;
@@ -63,12 +63,12 @@ public final class PoolController implements Controller {
      * @param providers by name
      */
     public PoolController(
-            ControllerContext at,
+            ControllerContext context,
             SchedulingLoop scheduling,
             ExpectedDemand demand,
             Executor planning,
             Map<String, ProviderRunner> providers) {
-        this.at = at;
+        this.context = context;
         this.scheduling = scheduling;
         this.demand = demand;
         this.planning = planning;
@@ -78,7 +78,7 @@ public final class PoolController implements Controller {
     @Override
     public void begin(long number) {
         Term begun = new Term();
-        providers.forEach((name, runner) -> begun.calls.put(name, new ProviderCalls(at, runner)));
+        providers.forEach((name, runner) -> begun.calls.put(name, new ProviderCalls(context, runner)));
         term = Optional.of(begun);
     }
 
@@ -91,13 +91,13 @@ public final class PoolController implements Controller {
 
     @Override
     public void poll() {
-        term.filter(present -> at.clock().millis() >= present.nextStep).ifPresent(this::step);
+        term.filter(present -> context.clock().millis() >= present.nextStep).ifPresent(this::step);
     }
 
     private void step(Term present) {
-        long now = at.clock().millis();
+        long now = context.clock().millis();
         present.nextStep = now + STEP_MILLIS;
-        ClusterState state = at.views().newest().state();
+        ClusterState state = context.views().newest().state();
         List<NodePool> pools = PoolMembers.elastic(state);
         present.meter.sample(state, pools, now).forEach(command -> propose(command, () -> {}));
         if (pools.isEmpty()) {
@@ -121,14 +121,14 @@ public final class PoolController implements Controller {
                 .snapshot(Autoscaler::snapshot)
                 .thenApplyAsync(
                         queue -> present.autoscaler.decide(
-                                queue, present.results.of(at.views().newest())),
+                                queue, present.results.of(context.views().newest())),
                         planning)
                 .whenComplete((decision, failure) ->
-                        at.proposals().onLoop(present.number, () -> decided(present, decision, failure)));
+                        context.proposals().onLoop(present.number, () -> decided(present, decision, failure)));
     }
 
     private void decided(Term present, Autoscaler.@Nullable Decision decision, @Nullable Throwable failure) {
-        present.restUntil = at.clock().millis() + DECISION_MILLIS;
+        present.restUntil = context.clock().millis() + DECISION_MILLIS;
         present.nextDecision = 0;
         present.pending = 0;
         if (decision == null) {
@@ -155,7 +155,7 @@ public final class PoolController implements Controller {
 
     /** Only the server that took the put has checked the provider's name. */
     private ScalePool withProviderError(ScalePool command) {
-        NodePool pool = PoolMembers.pools(at.views().newest().state()).get(command.getPool());
+        NodePool pool = PoolMembers.pools(context.views().newest().state()).get(command.getPool());
         return pool == null || !NodePools.isElastic(pool) || providers.containsKey(pool.getProvider())
                 ? command
                 : command.toBuilder()
@@ -178,6 +178,6 @@ public final class PoolController implements Controller {
     }
 
     private void propose(ScalePool command, Runnable answered) {
-        at.proposals().propose(Envelope.newBuilder().setScalePool(command), (outcome, failure) -> answered.run());
+        context.proposals().propose(Envelope.newBuilder().setScalePool(command), (outcome, failure) -> answered.run());
     }
 }

@@ -77,7 +77,7 @@ final class ProviderCalls {
         void accept(Optional<T> result, ScalePool.Builder command);
     }
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final ProviderRunner runner;
     private final long term;
     private final long inheritedRevision;
@@ -87,11 +87,11 @@ final class ProviderCalls {
     private boolean busy;
     private volatile boolean ended;
 
-    ProviderCalls(ControllerContext at, ProviderRunner runner) {
-        this.at = at;
+    ProviderCalls(ControllerContext context, ProviderRunner runner) {
+        this.context = context;
         this.runner = runner;
-        this.term = at.proposals().term();
-        this.inheritedRevision = at.views().newest().revision();
+        this.term = context.proposals().term();
+        this.inheritedRevision = context.views().newest().revision();
         // A hook may wait one time limit for an earlier run.
         this.inheritedUntil = now() + CONFIRMED_MILLIS + 2 * runner.timeLimit().toMillis();
     }
@@ -239,7 +239,7 @@ final class ProviderCalls {
         List<NodeEntry> off = select(members, PoolPhase.POOL_PHASE_OFF, entry -> !entry.cordoned());
         call(pool, "list", List.of(), () -> runner.provider().list(pool.getName(), names(off)), (running, command) -> {
             nextList.put(pool.getName(), now() + LIST_MILLIS);
-            ClusterState state = at.views().newest().state();
+            ClusterState state = context.views().newest().state();
             long room =
                     PoolMembers.pools(state).getOrDefault(pool.getName(), pool).getMaximum()
                             - PoolMembers.of(state, pool).stream()
@@ -263,11 +263,11 @@ final class ProviderCalls {
     /** The call is made only after a majority has confirmed that this server still leads. */
     private <T> void call(NodePool pool, String verb, List<NodeEntry> switched, Call<T> call, Then<T> then) {
         busy = true;
-        long askedNanos = at.monotonicNanos().getAsLong();
-        var unused = at.readIndex()
+        long askedNanos = context.monotonicNanos().getAsLong();
+        var unused = context.readIndex()
                 .next()
                 .thenApplyAsync(confirmed -> run(call, askedNanos), runner.executor())
-                .whenComplete((result, failure) -> at.proposals().onLoop(term, () -> {
+                .whenComplete((result, failure) -> context.proposals().onLoop(term, () -> {
                     ScalePool.Builder command = ScalePool.newBuilder().setPool(pool.getName());
                     String error = failure == null ? "" : line("provider " + pool.getProvider() + ", " + verb, failure);
                     switched.forEach(entry -> attempt(entry).error = error);
@@ -283,7 +283,8 @@ final class ProviderCalls {
     private <T> T run(Call<T> call, long askedNanos) {
         try {
             if (ended
-                    || at.monotonicNanos().getAsLong() - askedNanos > TimeUnit.MILLISECONDS.toNanos(CONFIRMED_MILLIS)) {
+                    || context.monotonicNanos().getAsLong() - askedNanos
+                            > TimeUnit.MILLISECONDS.toNanos(CONFIRMED_MILLIS)) {
                 throw new IOException("not called, since this server may not lead any more");
             }
             return call.run();
@@ -295,7 +296,8 @@ final class ProviderCalls {
     private void propose(ScalePool.Builder command) {
         busy = command.getChangesCount() > 0 || !command.getError().isEmpty();
         if (busy) {
-            at.proposals().propose(Envelope.newBuilder().setScalePool(command), (outcome, failure) -> busy = false);
+            context.proposals()
+                    .propose(Envelope.newBuilder().setScalePool(command), (outcome, failure) -> busy = false);
         }
     }
 
@@ -310,7 +312,7 @@ final class ProviderCalls {
     }
 
     private PoolProvider.Request request(NodePool pool, List<NodeEntry> nodes, boolean force) {
-        ClusterMeta meta = at.views().newest().state().meta();
+        ClusterMeta meta = context.views().newest().state().meta();
         String key = meta.getHistoryId() + "-" + attempt(nodes.get(0)).intent;
         return new PoolProvider.Request(pool.getName(), names(nodes), key, force);
     }
@@ -348,6 +350,6 @@ final class ProviderCalls {
     }
 
     private long now() {
-        return at.clock().millis();
+        return context.clock().millis();
     }
 }

@@ -31,7 +31,7 @@ final class CoolingController implements Controller {
         CoolingReading read(String unit) throws IOException;
     }
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final Reader reader;
     private final Executor workers;
     private final Map<String, CoolingCondition> conditions = new HashMap<>();
@@ -41,8 +41,8 @@ final class CoolingController implements Controller {
 
     private long nextPollMillis;
 
-    CoolingController(ControllerContext at, Reader reader, Executor workers) {
-        this.at = at;
+    CoolingController(ControllerContext context, Reader reader, Executor workers) {
+        this.context = context;
         this.reader = reader;
         this.workers = workers;
     }
@@ -61,7 +61,7 @@ final class CoolingController implements Controller {
 
     @Override
     public void poll() {
-        long now = at.clock().millis();
+        long now = context.clock().millis();
         if (now < nextPollMillis) {
             return;
         }
@@ -69,7 +69,7 @@ final class CoolingController implements Controller {
         Set<String> named = new HashSet<>(Set.of(""));
         List<CoolingChange> changes = new ArrayList<>();
         for (PowerBudget budget :
-                ResourceKinds.BUDGET.in(at.views().newest().state()).values()) {
+                ResourceKinds.BUDGET.in(context.views().newest().state()).values()) {
             String unit = budget.getCoolingUnit();
             if (!unit.isEmpty()) {
                 CoolingCondition condition = conditions.computeIfAbsent(unit, first -> new CoolingCondition(now));
@@ -89,13 +89,13 @@ final class CoolingController implements Controller {
     }
 
     private void read(String unit, CoolingCondition condition) {
-        long term = at.proposals().term();
+        long term = context.proposals().term();
         dueMillis.put(unit, Long.MAX_VALUE);
         workers.execute(() -> {
             Runnable result = result(unit, condition);
-            at.proposals().onLoop(term, () -> {
+            context.proposals().onLoop(term, () -> {
                 result.run();
-                dueMillis.put(unit, at.clock().millis() + READ_MILLIS);
+                dueMillis.put(unit, context.clock().millis() + READ_MILLIS);
             });
         });
     }
@@ -103,7 +103,7 @@ final class CoolingController implements Controller {
     private Runnable result(String unit, CoolingCondition condition) {
         try {
             CoolingReading reading = reader.read(unit);
-            return () -> condition.read(reading, at.clock().millis());
+            return () -> condition.read(reading, context.clock().millis());
         } catch (IOException | RuntimeException unreadable) {
             String reason = String.valueOf(unreadable.getMessage()).replaceAll("\\p{Cntrl}", " ");
             return () -> condition.failed(reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
@@ -116,10 +116,10 @@ final class CoolingController implements Controller {
                 change.getBudget(),
                 change.getReason().isEmpty() ? "healthy again" : change.getReason()));
         nextPollMillis = Long.MAX_VALUE;
-        at.proposals()
+        context.proposals()
                 .propose(
                         Envelope.newBuilder()
                                 .setAdjustPower(AdjustPower.newBuilder().addAllCooling(changes)),
-                        (outcome, failure) -> nextPollMillis = at.clock().millis() + POLL_MILLIS);
+                        (outcome, failure) -> nextPollMillis = context.clock().millis() + POLL_MILLIS);
     }
 }

@@ -21,7 +21,7 @@ public final class PowerController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(PowerController.class);
     private static final long POLL_MILLIS = 500;
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final PowerPlanner.Readings readings;
     private final Executor worker;
 
@@ -32,8 +32,8 @@ public final class PowerController implements Controller {
     private boolean unsettled;
 
     /** Plans are made on the worker, since each looks at every allocation. */
-    public PowerController(ControllerContext at, PowerPlanner.Readings readings, Executor worker) {
-        this.at = at;
+    public PowerController(ControllerContext context, PowerPlanner.Readings readings, Executor worker) {
+        this.context = context;
         this.readings = readings;
         this.worker = worker;
     }
@@ -46,7 +46,7 @@ public final class PowerController implements Controller {
     @Override
     public void begin(long term) {
         nextPollMillis = 0;
-        unsettled = at.views().newest().state().nodes().stream()
+        unsettled = context.views().newest().state().nodes().stream()
                 .flatMap(node -> node.allocations().stream())
                 .anyMatch(Allocation::hasPowerCap);
     }
@@ -58,21 +58,21 @@ public final class PowerController implements Controller {
 
     @Override
     public void poll() {
-        long now = at.clock().millis();
+        long now = context.clock().millis();
         if (now < nextPollMillis) {
             return;
         }
-        ClusterState state = at.views().newest().state();
+        ClusterState state = context.views().newest().state();
         boolean budgets = !ResourceKinds.BUDGET.in(state).isEmpty();
         if (!budgets && !unsettled) {
             return;
         }
         PowerPlanner own = planner.orElseGet(PowerPlanner::new);
         planner = Optional.of(own);
-        long term = at.proposals().term();
+        long term = context.proposals().term();
         nextPollMillis = Long.MAX_VALUE;
         var unused = CompletableFuture.supplyAsync(() -> own.plan(state, readings, now), worker)
-                .whenComplete((plan, defect) -> at.proposals().onLoop(term, () -> {
+                .whenComplete((plan, defect) -> context.proposals().onLoop(term, () -> {
                     if (defect != null) {
                         throw new IllegalStateException("planning power caps", defect);
                     }
@@ -83,7 +83,7 @@ public final class PowerController implements Controller {
 
     private void propose(AdjustPower plan) {
         if (plan.getSerializedSize() == 0) {
-            nextPollMillis = at.clock().millis() + POLL_MILLIS;
+            nextPollMillis = context.clock().millis() + POLL_MILLIS;
             return;
         }
         plan.getEvictionsList()
@@ -92,9 +92,9 @@ public final class PowerController implements Controller {
                         eviction.getBudget(),
                         eviction.getJobUid()));
         long pause = plan.getCapsCount() == BudgetLimits.CAPS_PER_COMMAND_MAX ? 0 : POLL_MILLIS;
-        at.proposals()
+        context.proposals()
                 .propose(
                         Envelope.newBuilder().setAdjustPower(plan),
-                        (outcome, failure) -> nextPollMillis = at.clock().millis() + pause);
+                        (outcome, failure) -> nextPollMillis = context.clock().millis() + pause);
     }
 }

@@ -20,20 +20,20 @@ import java.util.OptionalLong;
 
 /** Forecasts from finished and running jobs together. Only a leader knows the finished ones. Thread-safe, and too slow for the leader loop. */
 public final class DemandForecasts {
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final HistoryFeed feed;
     private final LearnedModel<DemandModel> model;
 
-    DemandForecasts(ControllerContext at, HistoryFeed feed) {
-        this.at = at;
+    DemandForecasts(ControllerContext context, HistoryFeed feed) {
+        this.context = context;
         this.feed = feed;
-        this.model =
-                feed.add(() -> new DemandModel(() -> meter(at.views().newest().state())));
+        this.model = feed.add(
+                () -> new DemandModel(() -> meter(context.views().newest().state())));
     }
 
     /** As {@link DemandModel#clusterQuantile}, from now on; empty until this server leads and has read the history. */
     public OptionalLong clusterQuantile(String resource, double probability, Duration ahead) {
-        ClusterState state = at.views().newest().state();
+        ClusterState state = context.views().newest().state();
         return feed.isTrained()
                 ? OptionalLong.of(model.get().clusterQuantile(resource, probability, ahead, live(state), now(state)))
                 : OptionalLong.empty();
@@ -45,7 +45,7 @@ public final class DemandForecasts {
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "forecast: the leader is reading the job history (expected: a retry in a few seconds)");
         }
-        ClusterState state = at.views().newest().state();
+        ClusterState state = context.views().newest().state();
         if (!request.getTenant().isEmpty() && !isKnown(state, request.getTenant())) {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_NOT_FOUND,
@@ -76,6 +76,6 @@ public final class DemandForecasts {
     }
 
     private long now(ClusterState state) {
-        return at.clock().millis() + state.meta().getWallOffsetMillis();
+        return context.clock().millis() + state.meta().getWallOffsetMillis();
     }
 }

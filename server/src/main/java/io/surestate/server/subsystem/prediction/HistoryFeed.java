@@ -19,7 +19,7 @@ public final class HistoryFeed implements Controller {
     /** Reading history does not compete with a leader's start. */
     private static final long REPLAY_AFTER_MILLIS = 3_000;
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final FinishedJobs finished;
     private final Executor reader;
     private final List<LearnedModel<?>> models = new ArrayList<>();
@@ -33,8 +33,8 @@ public final class HistoryFeed implements Controller {
     private volatile boolean trained;
 
     /** @param reader runs what may wait for the disk */
-    public HistoryFeed(ControllerContext at, FinishedJobs finished, Executor reader) {
-        this.at = at;
+    public HistoryFeed(ControllerContext context, FinishedJobs finished, Executor reader) {
+        this.context = context;
         this.finished = finished;
         this.reader = reader;
     }
@@ -57,18 +57,18 @@ public final class HistoryFeed implements Controller {
         finished.enable(true);
         training = models.stream().map(LearnedModel::train).toList();
         recent = observations();
-        if (at.views().newest().state().meta().getFinishedJobs() == 0) {
+        if (context.views().newest().state().meta().getFinishedJobs() == 0) {
             replayedRevision = 0;
             publish();
         } else {
             replayedRevision = Long.MAX_VALUE;
-            replayAtMillis = at.clock().millis() + REPLAY_AFTER_MILLIS;
+            replayAtMillis = context.clock().millis() + REPLAY_AFTER_MILLIS;
         }
     }
 
     @Override
     public void poll() {
-        if (at.clock().millis() >= replayAtMillis) {
+        if (context.clock().millis() >= replayAtMillis) {
             replay();
         }
         for (List<Change.JobFinished> batch = finished.take(); !batch.isEmpty(); batch = finished.take()) {
@@ -83,7 +83,7 @@ public final class HistoryFeed implements Controller {
 
     private void replay() {
         long replayedIn = term;
-        StateView view = at.views().newest();
+        StateView view = context.views().newest();
         replayAtMillis = Long.MAX_VALUE;
         replayedRevision = view.revision();
         reader.execute(new HistoryReplay(
@@ -91,7 +91,7 @@ public final class HistoryFeed implements Controller {
                 observations(),
                 reader,
                 () -> term == replayedIn,
-                () -> at.proposals().onLoop(replayedIn, this::publish)));
+                () -> context.proposals().onLoop(replayedIn, this::publish)));
     }
 
     private Observations observations() {

@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
  * scheduler sees all later runs itself.
  */
 final class RecurringJobHistory implements Controller {
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final SchedulingLoop scheduling;
     private final Executor reader;
     private long readAtTenantAddition;
@@ -38,8 +38,8 @@ final class RecurringJobHistory implements Controller {
     }
 
     /** @param reader runs what may wait for the disk */
-    RecurringJobHistory(ControllerContext at, SchedulingLoop scheduling, Executor reader) {
-        this.at = at;
+    RecurringJobHistory(ControllerContext context, SchedulingLoop scheduling, Executor reader) {
+        this.context = context;
         this.scheduling = scheduling;
         this.reader = reader;
     }
@@ -62,7 +62,7 @@ final class RecurringJobHistory implements Controller {
         readAtTenantAddition = detector.tenantAdditionCount();
         replay = wanted;
         reader.execute(new HistoryReplay(
-                at.views().newest().history(),
+                context.views().newest().history(),
                 new Observations(List.of(new PastRuns(detector))),
                 reader,
                 () -> replay.equals(wanted),

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 final class RegionController implements Controller {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final ChangedJobs changes;
     private final RegionChannels channels;
     private final JobImporter importer;
@@ -37,8 +37,12 @@ final class RegionController implements Controller {
 
     /** @param worker runs what is too slow for the leader loop */
     RegionController(
-            ControllerContext at, ChangedJobs changes, RegionChannels channels, JobImporter importer, Executor worker) {
-        this.at = at;
+            ControllerContext context,
+            ChangedJobs changes,
+            RegionChannels channels,
+            JobImporter importer,
+            Executor worker) {
+        this.context = context;
         this.changes = changes;
         this.channels = channels;
         this.importer = importer;
@@ -52,14 +56,14 @@ final class RegionController implements Controller {
 
     @Override
     public void poll() {
-        StateView view = at.views().newest();
+        StateView view = context.views().newest();
         if (RegionTable.all(view.state()).isEmpty()) {
             origin.ifPresent(unused -> end());
             return;
         }
         if (origin.isEmpty()) {
             changes.enable(true);
-            origin = Optional.of(new Origin(new OnLeaderLoop(at.proposals().term())));
+            origin = Optional.of(new Origin(new OnLeaderLoop(context.proposals().term())));
         }
         changes.takeUpTo(view.revision()).forEach(origin.get()::changed);
         origin.get().poll();
@@ -75,12 +79,12 @@ final class RegionController implements Controller {
     CompletableFuture<ListRegionsResponse> list() {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    ClusterState state = at.views().newest().state();
+                    ClusterState state = context.views().newest().state();
                     ListRegionsResponse.Builder list = ListRegionsResponse.newBuilder();
                     RegionTable.all(state).values().forEach(region -> list.addRegions(status(state, region)));
                     return list.build();
                 },
-                at.loop());
+                context.loop());
     }
 
     private RegionStatus.Builder status(ClusterState state, Region region) {
@@ -88,7 +92,7 @@ final class RegionController implements Controller {
         return region.getLocal()
                 ? plain.setLocal(true).setLoad(Imports.load(state))
                 : origin.map(running ->
-                                running.status(region.getName(), at.clock().wallMillis()))
+                                running.status(region.getName(), context.clock().wallMillis()))
                         .orElseGet(() -> plain.setError("not contacted yet"))
                         .setJobsReceived(
                                 RegionTable.importsFrom(state, region.getName()).size());
@@ -103,18 +107,18 @@ final class RegionController implements Controller {
 
         @Override
         public ClusterState state() {
-            return at.views().newest().state();
+            return context.views().newest().state();
         }
 
         @Override
         public long nowMillis() {
-            return TimeUnit.NANOSECONDS.toMillis(at.monotonicNanos().getAsLong());
+            return TimeUnit.NANOSECONDS.toMillis(context.monotonicNanos().getAsLong());
         }
 
         @Override
         public CompletableFuture<Boolean> propose(Envelope.Builder command) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
-            at.proposals().propose(command, (outcome, failure) -> {
+            context.proposals().propose(command, (outcome, failure) -> {
                 done.complete(outcome != null && !outcome.outcome().hasRejected());
                 poll();
             });
@@ -128,7 +132,7 @@ final class RegionController implements Controller {
 
         @Override
         public CompletableFuture<EstimateJobResponse> estimate(EstimateJobRequest request) {
-            StateView view = at.views().newest();
+            StateView view = context.views().newest();
             return RegionTable.local(view.state())
                     .filter(local -> local.getName().equals(request.getRegions().getDestination()))
                     .map(local -> onLoop(CompletableFuture.completedFuture(view)
@@ -145,7 +149,7 @@ final class RegionController implements Controller {
 
         private <R> CompletableFuture<R> onLoop(CompletableFuture<R> elsewhere) {
             CompletableFuture<R> here = new CompletableFuture<>();
-            elsewhere.whenComplete((result, failure) -> at.proposals().onLoop(term, () -> {
+            elsewhere.whenComplete((result, failure) -> context.proposals().onLoop(term, () -> {
                 if (failure == null) {
                     here.complete(result);
                 } else {

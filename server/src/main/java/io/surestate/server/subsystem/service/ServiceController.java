@@ -31,7 +31,7 @@ public final class ServiceController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceController.class);
     private static final long POLL_MILLIS = 200;
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final Sources sources;
     private final Executor worker;
     private ServicePlanner planner = new ServicePlanner();
@@ -50,8 +50,8 @@ public final class ServiceController implements Controller {
             BiFunction<StateView, Job, Job> admission) {}
 
     /** Plans are made on the worker, since they may read history. */
-    public ServiceController(ControllerContext at, Sources sources, Executor worker) {
-        this.at = at;
+    public ServiceController(ControllerContext context, Sources sources, Executor worker) {
+        this.context = context;
         this.sources = sources;
         this.worker = worker;
     }
@@ -70,18 +70,18 @@ public final class ServiceController implements Controller {
 
     @Override
     public void poll() {
-        long now = at.clock().millis();
-        StateView view = at.views().newest();
+        long now = context.clock().millis();
+        StateView view = context.views().newest();
         if (inFlight > 0
                 || now < nextPollMillis
                 || ReadyReplicas.services(view.state()).isEmpty()) {
             return;
         }
         ServicePlanner own = planner;
-        long term = at.proposals().term();
+        long term = context.proposals().term();
         inFlight = 1;
         var unused = CompletableFuture.supplyAsync(() -> commands(own, view, now), worker)
-                .whenComplete((commands, defect) -> at.proposals().onLoop(term, () -> {
+                .whenComplete((commands, defect) -> context.proposals().onLoop(term, () -> {
                     if (defect != null) {
                         throw new IllegalStateException("planning services", defect);
                     }
@@ -109,7 +109,7 @@ public final class ServiceController implements Controller {
     }
 
     private void propose(ReconcileService command) {
-        at.proposals().propose(Envelope.newBuilder().setReconcileService(command), (done, failure) -> {
+        context.proposals().propose(Envelope.newBuilder().setReconcileService(command), (done, failure) -> {
             inFlight--;
             if (done != null && !done.outcome().hasRejected()) {
                 command.getStopsList()

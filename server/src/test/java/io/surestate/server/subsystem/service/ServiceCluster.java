@@ -65,10 +65,10 @@ final class ServiceCluster {
 
     ServiceCluster(LoneServer server, int count) {
         ServerCore core = server.core();
-        ControllerContext at = core.controllerContext();
-        PowerController power = new PowerController(at, core.agents().telemetry()::enforcedCap, Runnable::run);
+        ControllerContext context = core.controllerContext();
+        PowerController power = new PowerController(context, core.agents().telemetry()::enforcedCap, Runnable::run);
         ServiceController services = new ServiceController(
-                at,
+                context,
                 new ServiceController.Sources(
                         core.agents().telemetry().probes(),
                         List.of(core.scheduling()::blockedPreemptions, power::blockedMoves),

@@ -93,7 +93,7 @@ class StallControllerTest {
                         .addRanksBuilder()
                         .setRank(-1)
                         .setState(task.getIndex() == 1 ? stateOfSecond : ProcessState.PROCESS_STATE_SLEEPING)));
-        quiet.heard(
+        quiet.recordReport(
                 task.getNode(),
                 report.map(own -> own.setAllocationId(task.getAllocationId()).build()).stream()
                         .toList(),

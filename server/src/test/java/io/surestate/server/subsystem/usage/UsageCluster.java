@@ -33,7 +33,7 @@ final class UsageCluster {
     void report(String job, int index, LiveUsage.Builder usage) {
         Task task = cluster.tasks(job).get(index);
         reported.put(task, usage.setAllocationId(task.getAllocationId()).build());
-        telemetry.heard(
+        telemetry.recordTelemetry(
                 task.getNode(),
                 Telemetry.getDefaultInstance(),
                 reported.entrySet().stream()

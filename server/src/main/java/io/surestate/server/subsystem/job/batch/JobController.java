@@ -36,7 +36,7 @@ public final class JobController implements Controller {
     /** Bounds the run time that time limits lose when all servers of an otherwise idle cluster restart. */
     private static final long TIME_MARK_MILLIS = 60_000;
 
-    private final ControllerContext at;
+    private final ControllerContext context;
     private final ChangedJobs changes;
     private final Executor reader;
     private final long stateBytesMax;
@@ -48,8 +48,8 @@ public final class JobController implements Controller {
     private long pausedUntilMillis;
 
     /** @param reader runs what may wait for the disk */
-    public JobController(ControllerContext at, ChangedJobs changes, Executor reader, long stateBytesMax) {
-        this.at = at;
+    public JobController(ControllerContext context, ChangedJobs changes, Executor reader, long stateBytesMax) {
+        this.context = context;
         this.changes = changes;
         this.reader = reader;
         this.stateBytesMax = stateBytesMax;
@@ -70,7 +70,7 @@ public final class JobController implements Controller {
 
     @Override
     public void poll() {
-        StateView view = at.views().newest();
+        StateView view = context.views().newest();
         ClusterMeta meta = view.state().meta();
         List<Job> changed = changes.takeUpTo(view.revision());
         if (meta.getFeatureLevel() < FeatureLevels.BATCH_JOBS) {
@@ -81,7 +81,7 @@ public final class JobController implements Controller {
             scannedWith = OptionalLong.of(meta.getWallOffsetMillis());
             view.state().jobs().forEach(entry -> queue.changed(entry.job(), meta));
         }
-        long now = at.clock().millis();
+        long now = context.clock().millis();
         if (now < pausedUntilMillis) {
             return;
         }
@@ -110,13 +110,13 @@ public final class JobController implements Controller {
 
     private void reconcile(List<Job> batch, JobReconciler reconciler) {
         pausedUntilMillis = Long.MAX_VALUE;
-        long term = at.proposals().term();
+        long term = context.proposals().term();
         reader.execute(() -> {
             try {
                 List<JobReconciliation> found = batch.stream()
                         .flatMap(job -> reconciler.reconcile(job).stream())
                         .toList();
-                at.proposals().onLoop(term, () -> {
+                context.proposals().onLoop(term, () -> {
                     reconciler.wakeUps().forEach(queue::wakeAt);
                     if (found.isEmpty()) {
                         resume();
@@ -126,21 +126,21 @@ public final class JobController implements Controller {
                 });
             } catch (RuntimeException unreadable) {
                 LOG.warn("Job controller could not read the store: {}", unreadable.getMessage());
-                at.proposals().onLoop(term, () -> retry(batch));
+                context.proposals().onLoop(term, () -> retry(batch));
             }
         });
     }
 
     private void propose(List<Job> batch, List<JobReconciliation> found) {
         pausedUntilMillis = Long.MAX_VALUE;
-        at.proposals()
+        context.proposals()
                 .propose(
                         Envelope.newBuilder()
                                 .setReconcileJobs(ReconcileJobs.newBuilder().addAllJobs(found)),
                         (done, failure) -> {
                             if (done == null
                                     || done.outcome().hasRejected()
-                                    || isFull(at.views().newest().state())) {
+                                    || isFull(context.views().newest().state())) {
                                 retry(batch);
                             } else {
                                 resume();
@@ -163,6 +163,6 @@ public final class JobController implements Controller {
 
     private void retry(List<Job> batch) {
         batch.forEach(job -> queue.retry(job.getUid()));
-        pausedUntilMillis = at.clock().millis() + RETRY_MILLIS;
+        pausedUntilMillis = context.clock().millis() + RETRY_MILLIS;
     }
 }

@@ -110,17 +110,17 @@ public final class AgentHub implements Controller {
      * @param bufferedBytesMax of desired states that agents have not read yet
      */
     public AgentHub(
-            ControllerContext at,
+            ControllerContext context,
             ChangedNodes changed,
             Supplier<Refused> notLeader,
             String self,
             long bufferedBytesMax) {
-        this.views = at.views();
-        this.clock = at.clock();
-        this.proposals = at.proposals();
-        this.readIndex = at.readIndex();
-        this.loop = at.loop();
-        this.monotonicNanos = at.monotonicNanos();
+        this.views = context.views();
+        this.clock = context.clock();
+        this.proposals = context.proposals();
+        this.readIndex = context.readIndex();
+        this.loop = context.loop();
+        this.monotonicNanos = context.monotonicNanos();
         this.telemetry = new TelemetryCache(monotonicNanos);
         this.refusedAgents = new RefusedAgents(monotonicNanos);
         this.desiredStates = new DesiredStateUpdates(
@@ -254,7 +254,7 @@ public final class AgentHub implements Controller {
         return monotonicNanos.getAsLong() - heardNanos.getOrDefault(node, beganNanos);
     }
 
-    private void heard(String node) {
+    private void recordContact(String node) {
         heardNanos.put(node, monotonicNanos.getAsLong());
     }
 
@@ -287,7 +287,7 @@ public final class AgentHub implements Controller {
                 link, hello, committed.outcome().getNode().getStatus().getEpoch());
         sessions.put(session.node(), session);
         byLink.put(link, session);
-        heard(session.node());
+        recordContact(session.node());
         if (suspicions.contains(session.node())) {
             session.withholdLease();
         }
@@ -314,24 +314,26 @@ public final class AgentHub implements Controller {
             return;
         }
         AgentSession session = found.get();
-        heard(session.node());
+        recordContact(session.node());
         try {
             NodeAdmission.check(heartbeat);
         } catch (Refused refused) {
             drop(session, refused);
             return;
         }
-        telemetry.waitsHeard(session.node(), heartbeat.getWaitsList());
+        telemetry.recordWaits(session.node(), heartbeat.getWaitsList());
         telemetry
                 .quiet()
-                .heard(session.node(), heartbeat.getQuietList(), settings().getHeartbeatMillis());
+                .recordReport(
+                        session.node(), heartbeat.getQuietList(), settings().getHeartbeatMillis());
         telemetry
                 .probes()
-                .heard(session.node(), heartbeat.getProbesList(), settings().getHeartbeatMillis());
+                .recordReport(
+                        session.node(), heartbeat.getProbesList(), settings().getHeartbeatMillis());
         if (heartbeat.hasTelemetry()) {
-            telemetry.heard(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
-            telemetry.capsHeard(session.node(), heartbeat.getCapsList());
-            telemetry.imagesHeard(session.node(), heartbeat.getImages());
+            telemetry.recordTelemetry(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
+            telemetry.recordCaps(session.node(), heartbeat.getCapsList());
+            telemetry.recordImages(session.node(), heartbeat.getImages());
         }
         beats.add(new Beat(session, heartbeat.getSequence()));
         confirmBeats();
@@ -417,7 +419,7 @@ public final class AgentHub implements Controller {
             return;
         }
         AgentSession session = found.get();
-        heard(session.node());
+        recordContact(session.node());
         try {
             NodeAdmission.check(report);
         } catch (Refused refused) {

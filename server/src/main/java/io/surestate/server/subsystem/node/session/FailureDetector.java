@@ -46,11 +46,11 @@ public final class FailureDetector implements Controller {
 
     private CorrelatedFailureGuard masses = new CorrelatedFailureGuard();
 
-    public FailureDetector(ControllerContext at, AgentHub hub) {
-        this.views = at.views();
-        this.clock = at.clock();
-        this.proposals = at.proposals();
-        this.monotonicNanos = at.monotonicNanos();
+    public FailureDetector(ControllerContext context, AgentHub hub) {
+        this.views = context.views();
+        this.clock = context.clock();
+        this.proposals = context.proposals();
+        this.monotonicNanos = context.monotonicNanos();
         this.hub = hub;
     }
 

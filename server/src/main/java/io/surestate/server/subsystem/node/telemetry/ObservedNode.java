@@ -24,12 +24,12 @@ final class ObservedNode {
     private Telemetry node = Telemetry.getDefaultInstance();
 
     private NodePressure nodePressure = NodePressure.NONE;
-    private long heardNanos;
+    private long reportedNanos;
 
     private Map<String, Long> caps = Map.of();
     private NodeImages images = NodeImages.getDefaultInstance();
 
-    synchronized void heard(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
+    synchronized void recordTelemetry(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
 
         if (!window.fits(telemetry)) {
             window = new TelemetryWindow(telemetry);
@@ -43,14 +43,14 @@ final class ObservedNode {
                         .clearDevices()
                         .clearMemoryBandwidthBytesPerSecond()
                         .build();
-        heardNanos = nanos;
+        reportedNanos = nanos;
     }
 
-    synchronized void heard(NodeImages reported) {
+    synchronized void recordImages(NodeImages reported) {
         images = reported;
     }
 
-    synchronized void capsHeard(List<EnforcedCap> enforced) {
+    synchronized void recordCaps(List<EnforcedCap> enforced) {
         caps = enforced.isEmpty()
                 ? Map.of()
                 : enforced.stream()
@@ -59,7 +59,7 @@ final class ObservedNode {
 
     synchronized OptionalLong enforcedCap(String allocationId, long nanos) {
         Long revision = caps.get(allocationId);
-        return revision == null || nanos - heardNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
+        return revision == null || nanos - reportedNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
                 ? OptionalLong.empty()
                 : OptionalLong.of(revision);
     }
@@ -69,7 +69,7 @@ final class ObservedNode {
     }
 
     synchronized Optional<LiveUsage> usage(String allocationId, long nanos) {
-        return nanos - heardNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
+        return nanos - reportedNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
                 ? Optional.empty()
                 : last.usage(allocationId);
     }
@@ -102,7 +102,7 @@ final class ObservedNode {
     synchronized NodeTelemetry reported(String node, long nanos) {
         return NodeTelemetry.newBuilder()
                 .setNode(node)
-                .setAgeMillis(Math.max(0, nanos - heardNanos) / NANOS_PER_MILLI)
+                .setAgeMillis(Math.max(0, nanos - reportedNanos) / NANOS_PER_MILLI)
                 .setLast(last.telemetry())
                 .setMean(window.mean(nanos))
                 .setMax(window.max(nanos))

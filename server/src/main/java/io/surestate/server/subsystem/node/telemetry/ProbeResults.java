@@ -16,21 +16,21 @@ public final class ProbeResults {
 
     private final LongSupplier monotonicNanos;
     /** Only of nodes that probe a task. */
-    private final Map<String, Heard> byNode = new ConcurrentHashMap<>();
+    private final Map<String, Report> byNode = new ConcurrentHashMap<>();
 
-    private record Heard(long freshUntilNanos, List<ProbeResult> results) {}
+    private record Report(long freshUntilNanos, List<ProbeResult> results) {}
 
     ProbeResults(LongSupplier monotonicNanos) {
         this.monotonicNanos = monotonicNanos;
     }
 
     /** Takes the list of every heartbeat, also an empty one. */
-    public void heard(String node, List<ProbeResult> results, long heartbeatMillis) {
+    public void recordReport(String node, List<ProbeResult> results, long heartbeatMillis) {
         if (results.isEmpty()) {
             byNode.remove(node);
         } else {
             long fresh = TimeUnit.MILLISECONDS.toNanos(FRESH_HEARTBEATS * heartbeatMillis);
-            byNode.put(node, new Heard(monotonicNanos.getAsLong() + fresh, results));
+            byNode.put(node, new Report(monotonicNanos.getAsLong() + fresh, results));
         }
     }
 

@@ -43,7 +43,7 @@ public final class QuietTasks {
     }
 
     /** Takes the list of every heartbeat, also an empty one. */
-    public void heard(String node, List<QuietTask> reported, long heartbeatMillis) {
+    public void recordReport(String node, List<QuietTask> reported, long heartbeatMillis) {
         long now = monotonicNanos.getAsLong();
         Contact contact = contacts.get(node);
         if (contact == null || now - contact.lastNanos > contact.gapNanos) {

@@ -57,14 +57,14 @@ public final class TelemetryCache implements NodeSignals {
         return quiet;
     }
 
-    public void heard(String node, Telemetry telemetry) {
-        heard(node, telemetry, List.of());
+    public void recordTelemetry(String node, Telemetry telemetry) {
+        recordTelemetry(node, telemetry, List.of());
     }
 
     /** As above, with the use of all measured tasks of the node. */
-    public void heard(String node, Telemetry telemetry, List<LiveUsage> usage) {
+    public void recordTelemetry(String node, Telemetry telemetry, List<LiveUsage> usage) {
         ObservedNode observed = observed(node);
-        observed.heard(telemetry, usage, monotonicNanos.getAsLong());
+        observed.recordTelemetry(telemetry, usage, monotonicNanos.getAsLong());
         observed.severePressure()
                 .ifPresentOrElse(why -> severePressure.put(node, why), () -> severePressure.remove(node));
     }
@@ -73,13 +73,13 @@ public final class TelemetryCache implements NodeSignals {
         return byNode.computeIfAbsent(node, first -> inOrder.computeIfAbsent(node, same -> new ObservedNode()));
     }
 
-    public void imagesHeard(String node, NodeImages images) {
-        observed(node).heard(images);
+    public void recordImages(String node, NodeImages images) {
+        observed(node).recordImages(images);
     }
 
     /** Follows the telemetry of the same heartbeat. */
-    public void capsHeard(String node, List<EnforcedCap> caps) {
-        observed(node).capsHeard(caps);
+    public void recordCaps(String node, List<EnforcedCap> caps) {
+        observed(node).recordCaps(caps);
     }
 
     /** The revision of a task's power cap that its agent enforces; empty = none, or not heard of lately. */
@@ -89,7 +89,7 @@ public final class TelemetryCache implements NodeSignals {
     }
 
     /** Replaces the tasks that wait in a stage on a node. */
-    public void waitsHeard(String node, List<StageWait> reported) {
+    public void recordWaits(String node, List<StageWait> reported) {
         if (reported.isEmpty()) {
             waits.remove(node);
         } else {

@@ -32,7 +32,7 @@ class TelemetryCacheTest {
     @Test
     void tellsTheLastTheMeanAndTheGreatestOfTheLastMinute() {
         for (int load = 100; load <= 500; load += 100) {
-            board.heard("n", reading(load, load, 0));
+            board.recordTelemetry("n", reading(load, load, 0));
             now += 5 * SECOND;
         }
         assertThat(reported().getLast()).isEqualTo(reading(500, 500, 0));
@@ -45,9 +45,9 @@ class TelemetryCacheTest {
 
     @Test
     void whatIsOlderThanAMinuteIsForgotten() {
-        board.heard("n", reading(900));
+        board.recordTelemetry("n", reading(900));
         now += 61 * SECOND;
-        board.heard("n", reading(100));
+        board.recordTelemetry("n", reading(100));
         assertThat(reported().getMean().getLoadMilli()).isEqualTo(100);
         assertThat(reported().getMax().getLoadMilli()).isEqualTo(100);
         now += 61 * SECOND;
@@ -57,22 +57,23 @@ class TelemetryCacheTest {
 
     @Test
     void otherDevicesBeginANewWindow() {
-        board.heard("n", reading(900, 900));
-        board.heard("n", reading(100, 100, 300));
+        board.recordTelemetry("n", reading(900, 900));
+        board.recordTelemetry("n", reading(100, 100, 300));
         assertThat(reported().getMean()).isEqualTo(reported().getMax());
         assertThat(reported().getMean().getDevicesCount()).isEqualTo(2);
     }
 
     @Test
     void aDecisionKeepsTheNodeButNotItsDevices() {
-        board.heard("n", reading(700, 1, 2));
+        board.recordTelemetry("n", reading(700, 1, 2));
         assertThat(board.of("n")).isEqualTo(reading(700));
         assertThat(board.of("unknown")).isEqualTo(Telemetry.getDefaultInstance());
     }
 
     @Test
     void aHotDeviceIsPressure() {
-        board.heard("n", Telemetry.newBuilder().setTemperatureCelsius(90).build());
+        board.recordTelemetry(
+                "n", Telemetry.newBuilder().setTemperatureCelsius(90).build());
         assertThat(board.strain("n")).isEqualTo(1);
         assertThat(reported().getStrain()).isEqualTo(1);
     }
@@ -80,7 +81,7 @@ class TelemetryCacheTest {
     @Test
     void linksBetweenDevicesAreKeptForAMinuteAndAddedUpForANode() {
         for (long gigabits : List.of(8L, 24L)) {
-            board.heard(
+            board.recordTelemetry(
                     "n",
                     Telemetry.newBuilder()
                             .addDevices(link(0, gigabits))
@@ -108,7 +109,7 @@ class TelemetryCacheTest {
     @Test
     void pagesGoByName() {
         for (int i = 0; i < 5; i++) {
-            board.heard("n" + i, reading(i));
+            board.recordTelemetry("n" + i, reading(i));
         }
         assertThat(board.after("", 2)).extracting(NodeTelemetry::getNode).containsExactly("n0", "n1");
         assertThat(board.after("n1", 9)).extracting(NodeTelemetry::getNode).containsExactly("n2", "n3", "n4");
@@ -119,8 +120,8 @@ class TelemetryCacheTest {
     @Test
     void gaugesHaveOneLineANode() {
         assertThat(board.gauges()).isEmpty();
-        board.heard("a", reading(700, 500, 100));
-        board.heard("b", reading(100));
+        board.recordTelemetry("a", reading(700, 500, 100));
+        board.recordTelemetry("b", reading(100));
         assertThat(board.gauges().lines())
                 .contains(
                         "# TYPE surestate_node_load_ratio gauge",
@@ -132,10 +133,10 @@ class TelemetryCacheTest {
     @Test
     void powerIsExportedOnlyWhereItWasMeasured() {
         Telemetry.Builder idle = reading(1, 1).toBuilder().setPowerMilli(0);
-        board.heard("unmeasured", idle.build());
+        board.recordTelemetry("unmeasured", idle.build());
         idle.getDevicesBuilder(0).setPowerLimitWatts(700);
-        board.heard("idle", idle.build());
-        board.heard("busy", idle.setPowerMilli(500).build());
+        board.recordTelemetry("idle", idle.build());
+        board.recordTelemetry("busy", idle.setPowerMilli(500).build());
         assertThat(board.gauges().lines().filter(line -> line.startsWith("surestate_node_power_ratio")))
                 .containsExactly(
                         "surestate_node_power_ratio{node=\"busy\"} 0.5",
@@ -144,13 +145,13 @@ class TelemetryCacheTest {
 
     @Test
     void memoryBandwidthCountsOnlyWhereItWasMeasured() {
-        board.heard("n", reading(1, 1, 1));
+        board.recordTelemetry("n", reading(1, 1, 1));
         assertThat(reported().getMean().hasMemoryBandwidthBytesPerSecond()).isFalse();
         assertThat(board.gauges().lines()).noneMatch(line -> line.matches("surestate.*bandwidth.*"));
         for (int value : List.of(0, 600)) {
             Telemetry.Builder measured = reading(1, 1, 1).toBuilder().setMemoryBandwidthBytesPerSecond(value);
             measured.getDevicesBuilder(0).setMemoryBandwidthMilli(value);
-            board.heard("n", measured.build());
+            board.recordTelemetry("n", measured.build());
             assertThat(reported().getMax().hasMemoryBandwidthBytesPerSecond()).isTrue();
         }
         assertThat(reported().getMean().getMemoryBandwidthBytesPerSecond()).isEqualTo(300);
