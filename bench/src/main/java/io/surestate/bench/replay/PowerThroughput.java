@@ -11,10 +11,10 @@ import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.Resources;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.power.PowerPlanner;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.scheduler.virtual.VirtualScheduler;
+import io.surestate.sim.driver.ReplayDriver;
+import io.surestate.sim.driver.ReplayHooks;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import java.io.IOException;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -67,8 +66,7 @@ public final class PowerThroughput implements Callable<Integer> {
     /** A queue that is never empty, of jobs with 1 to 8 GPUs and 10 to 60 minutes of work. */
     private static final class Run {
         private final VirtualCluster cluster = VirtualCluster.empty();
-        private final VirtualScheduler scheduler =
-                new VirtualScheduler(cluster, new ClusterQueue(new SplittableRandom(1)));
+        private final ReplayDriver driver = new ReplayDriver(cluster, ReplayHooks.NONE);
         private final PowerPlanner planner = new PowerPlanner();
         private final Random random = new Random(1);
         private final Map<String, PowerCurve> curveOf = new TreeMap<>();
@@ -104,11 +102,11 @@ public final class PowerThroughput implements Callable<Integer> {
         /** Returns the work done, in GPUs at full speed. */
         double print(String name, double unlimited) {
             for (long now = STEP_MILLIS; now <= RUN_MILLIS; now += STEP_MILLIS) {
-                cluster.advance(now);
+                driver.advanceTo(now);
                 while (cluster.state().pending().size() < BACKLOG) {
                     submit();
                 }
-                scheduler.settle(plan -> {});
+                driver.pass();
                 adjust(now);
                 work();
             }

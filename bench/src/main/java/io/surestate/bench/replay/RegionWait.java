@@ -11,23 +11,21 @@ import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.region.RegionScores;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.scheduler.virtual.VirtualScheduler;
 import io.surestate.sim.batch.JobLog;
 import io.surestate.sim.batch.SwfLogs;
 import io.surestate.sim.batch.Workload;
+import io.surestate.sim.driver.ReplayDriver;
+import io.surestate.sim.driver.ReplayHooks;
+import io.surestate.sim.driver.SimulatedJob;
 import io.surestate.sim.trace.TraceBounds;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -58,11 +56,9 @@ public final class RegionWait implements Callable<Integer> {
 
     private record End(long millis, Site site, String uid) {}
 
-    private static final class Site {
+    private static final class Site implements ReplayHooks {
         final VirtualCluster cluster = VirtualCluster.empty();
-        final ClusterQueue queue = new ClusterQueue(new SplittableRandom(1));
-        final VirtualScheduler scheduler = new VirtualScheduler(cluster, queue);
-        final Map<String, Arrival> arrivals = new HashMap<>();
+        final ReplayDriver driver = new ReplayDriver(cluster, new ClusterQueue(new SplittableRandom(1)), this);
         final int processors;
 
         Site(int processors) {
@@ -73,12 +69,18 @@ public final class RegionWait implements Callable<Integer> {
             cluster.register("machine", node.build());
         }
 
+        /** The events of all regions cause passes, so a region has no timer of its own. */
+        @Override
+        public long wakeMillis(long proposed) {
+            return Long.MAX_VALUE;
+        }
+
         EstimateJobResponse estimate(Job job, long now) {
             if (job.getSpec().getGroups(0).getResources().getCpuMillicores() > 1_000L * processors) {
                 return EstimateJobResponse.newBuilder().setRefusal("too wide").build();
             }
             Job draft = job.toBuilder().setUid("draft").build();
-            JobExplanation explanation = Explainer.explainDraft(queue.snapshotWith(draft), draft);
+            JobExplanation explanation = Explainer.explainDraft(driver.queue().snapshotWith(draft), draft);
             return EstimateJobResponse.newBuilder()
                     .setWaitMillis(RegionScores.waitMillis(explanation, now))
                     .build();
@@ -136,31 +138,31 @@ public final class RegionWait implements Callable<Integer> {
         List<LongSummaryStatistics> waits = Stream.generate(LongSummaryStatistics::new)
                 .limit(logs.size() + 1L)
                 .toList();
+        List<ReplayDriver> drivers = sites.stream().map(site -> site.driver).toList();
+        // Ends of the same second come one by one, each with a pass in every region, as arrivals do.
         PriorityQueue<End> ends = new PriorityQueue<>(Comparator.comparingLong(End::millis));
-        Deque<Arrival> next = new ArrayDeque<>(arrivals);
-        while (!next.isEmpty() || !ends.isEmpty()) {
-            boolean arrives = ends.isEmpty()
-                    || (!next.isEmpty()
-                            && next.element().millis() < ends.element().millis());
-            long now = arrives ? next.element().millis() : ends.element().millis();
-            sites.forEach(site -> site.cluster.advance(now));
-            if (arrives) {
-                Arrival arrival = next.remove();
-                sites.forEach(site -> site.scheduler.sync());
-                Site site = sites.get(pooled ? choose(sites, arrival) : arrival.origin());
-                site.arrivals.put(site.cluster.submit(arrival.job()).getUid(), arrival);
-            } else {
-                End end = ends.remove();
-                end.site().cluster.finish(end.uid());
-            }
-            sites.forEach(site ->
-                    site.scheduler.settle(plan -> plan.getGangsList().forEach(gang -> {
-                        Arrival started = Objects.requireNonNull(site.arrivals.remove(gang.getJobUid()));
-                        waits.get(started.origin()).accept(now - started.millis());
-                        waits.get(logs.size()).accept(now - started.millis());
-                        ends.add(new End(now + started.runMillis(), site, gang.getJobUid()));
-                    })));
+        Runnable endNext = () -> {
+            End end = ends.remove();
+            end.site().driver.finish(end.uid());
+            drivers.forEach(ReplayDriver::pass);
+        };
+        for (Arrival arrival : arrivals) {
+            ReplayDriver.runTogether(drivers, arrival.millis());
+            drivers.forEach(driver -> driver.advanceTo(arrival.millis()));
+            drivers.forEach(ReplayDriver::sync);
+            Site site = sites.get(pooled ? choose(sites, arrival) : arrival.origin());
+            site.driver.submit(arrival.job(), gang -> {
+                long wait = site.cluster.timeMillis() - arrival.millis();
+                waits.get(arrival.origin()).accept(wait);
+                waits.get(logs.size()).accept(wait);
+                long endMillis = site.cluster.timeMillis() + arrival.runMillis();
+                ends.add(new End(endMillis, site, gang.getJobUid()));
+                site.driver.at(endMillis, endNext);
+                return SimulatedJob.UNTIL_FINISHED;
+            });
+            drivers.forEach(ReplayDriver::pass);
         }
+        ReplayDriver.runTogether(drivers, Long.MAX_VALUE);
         if (waits.get(logs.size()).getCount() != arrivals.size()) {
             throw new BenchmarkFailed("not all jobs have started");
         }

@@ -17,13 +17,13 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.service.ServicePlanner;
 import io.surestate.scheduler.service.ServiceSignals;
 import io.surestate.scheduler.service.ServiceStep;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.scheduler.virtual.VirtualScheduler;
 import io.surestate.server.subsystem.job.JobAdmission;
+import io.surestate.sim.driver.ReplayDriver;
+import io.surestate.sim.driver.ReplayHooks;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.HashMap;
@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
@@ -46,7 +45,7 @@ final class ScaledSplit implements Split, ServiceSignals {
     private static final long PASS_MILLIS = 1_000;
 
     private final VirtualCluster cluster = VirtualCluster.empty();
-    private final VirtualScheduler scheduler = new VirtualScheduler(cluster, new ClusterQueue(new SplittableRandom(1)));
+    private final ReplayDriver driver = new ReplayDriver(cluster, ReplayHooks.NONE);
     private final ServicePlanner planner = new ServicePlanner();
     private final Map<String, Long> readyMillis = new HashMap<>();
     private final Assumptions assumed;
@@ -130,12 +129,12 @@ final class ScaledSplit implements Split, ServiceSignals {
 
     private Shares pass(int load) {
         long now = cluster.timeMillis() + PASS_MILLIS;
-        cluster.advance(now);
+        driver.advanceTo(now);
         if (now % ServiceLimits.PERIOD_MILLIS_DEFAULT == 0) {
             gauge = OptionalDouble.of(load);
         }
         planner.plan(cluster.state(), this, now).forEach(this::commit);
-        scheduler.settle(plan -> {});
+        driver.pass();
         cluster.start(training);
         service().getStatus().getReplicasList().forEach(replica -> run(replica, now));
         return new Shares(ready().size(), (int) cluster.state().job(training).orElseThrow().tasks().stream()

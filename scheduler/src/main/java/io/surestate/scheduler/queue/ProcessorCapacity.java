@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** A number of equal processors. Not thread-safe. */
+/** Counts equal processors for the simple model of the simulator. No server uses it. Not thread-safe. */
 public final class ProcessorCapacity implements Capacity {
     private final int total;
     private final boolean predicting;

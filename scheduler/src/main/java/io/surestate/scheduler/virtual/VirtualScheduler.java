@@ -51,11 +51,6 @@ public final class VirtualScheduler {
         }
     }
 
-    /** Returns when an advance reservation next begins or ends, or {@link Long#MAX_VALUE}. */
-    public long nextCalendarChangeMillis() {
-        return queue.nextCalendarChangeMillis();
-    }
-
     /** Returns the jobs that a plan evicts, before it is committed. */
     public Collection<Job> victims(Plan plan) {
         ClusterState state = cluster.state();

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Replays one job log on an initially empty machine. Single use. Jobs exist as objects only while pending or running.
+ * Replays one job log on an initially empty machine, in the simple model or under a user's scheduler. The servers'
+ * scheduler runs in {@link io.surestate.sim.driver.ReplayDriver} instead. Single use. Jobs exist as objects only while pending or running.
  */
 public final class BatchReplay {
     private static final int REPORT_EVERY = 1_024;
@@ -169,7 +170,7 @@ public final class BatchReplay {
         }
         long ran = log.run((int) run.job.id());
         dispatcher.ended(run.job, ran);
-        measures.ended(run.job, now, ran);
+        measures.ended(run.job.submitted(), run.job.processors(), now, ran);
         if (++ended % REPORT_EVERY == 0) {
             progress.done(REPORT_EVERY);
         }

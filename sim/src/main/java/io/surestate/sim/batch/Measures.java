@@ -1,10 +1,9 @@
 package io.surestate.sim.batch;
 
-import io.surestate.scheduler.queue.QueuedJob;
 import java.util.Arrays;
 
 /** Accumulates the metrics of a replay. Not thread-safe. */
-final class Measures {
+public final class Measures {
     /** Shorter jobs count as this long, so that their slowdown means something. */
     private static final double SHORT_SECONDS = 10;
 
@@ -22,19 +21,19 @@ final class Measures {
     private long begin = Long.MAX_VALUE;
     private long end = Long.MIN_VALUE;
 
-    Measures(int jobsMax, int processors) {
+    public Measures(int jobsMax, int processors) {
         this.slowdowns = new double[jobsMax];
         this.processors = processors;
     }
 
     /** A job has waited for all the time in which it made no progress. */
-    void ended(QueuedJob job, long now, long ran) {
-        long wait = now - ran - job.submitted();
+    public void ended(long submitted, int width, long now, long ran) {
+        long wait = now - ran - submitted;
         slowdowns[jobs++] = Math.max(1, (wait + ran) / Math.max((double) ran, SHORT_SECONDS));
         waitSum += wait;
         waitMax = Math.max(waitMax, wait);
-        area += (double) ran * job.processors();
-        begin = Math.min(begin, job.submitted());
+        area += (double) ran * width;
+        begin = Math.min(begin, submitted);
         end = Math.max(end, now);
     }
 
@@ -42,12 +41,12 @@ final class Measures {
         preemptions++;
     }
 
-    void at(long now, int inQueue, int inUse) {
+    public void at(long now, int inQueue, int inUse) {
         waiting.at(now, inQueue);
         busy.at(now, (double) inUse / processors);
     }
 
-    Replayed result() {
+    public Replayed result() {
         if (jobs == 0) {
             throw new IllegalStateException("no jobs were replayed");
         }

@@ -3,10 +3,14 @@ package io.surestate.sim.external;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** Describes the nodes of traces that only count cores, memory and GPUs. */
 public final class PlainNodes {
+    public static final int GPUS_PER_NODE = 8;
+
     private PlainNodes() {}
 
     /** Returns a node with one NUMA node, and GPUs of one model. */
@@ -23,5 +27,17 @@ public final class PlainNodes {
                     .setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY);
         }
         return spec.build();
+    }
+
+    /** Returns a cluster with this many GPUs or cores. The last node may have fewer than the others. */
+    public static VirtualCluster cluster(int total, int perNode, boolean gpus) {
+        VirtualCluster cluster = VirtualCluster.empty();
+        for (int first = 0; first < total; first += perNode) {
+            int count = Math.min(perNode, total - first);
+            cluster.register(
+                    String.format(Locale.ROOT, "node-%05d", first / perNode),
+                    spec(gpus ? 0 : count, 0, gpus ? count : 0, ""));
+        }
+        return cluster;
     }
 }

@@ -6,7 +6,6 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Resources;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.virtual.VirtualCluster;
@@ -16,10 +15,8 @@ import io.surestate.sim.external.PlainNodes;
 import io.surestate.sim.external.SchedulerFailure;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,7 +26,6 @@ import java.util.function.IntFunction;
 /** Has a user's scheduler start the jobs of one replay. Each processor of a job is a task. Not thread-safe. */
 public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
     private static final long SECOND_MILLIS = 1_000;
-    private static final int GPUS_PER_NODE = 8;
     private static final int CORES_PER_NODE = 64;
 
     private final VirtualCluster cluster;
@@ -74,18 +70,12 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
 
     /** Starts the command for a replay on counted GPUs or cores. They are spread over nodes, of which a job may use any. */
     public static ExternalDispatcher counted(String command, int total, boolean gpus, long restartSeconds) {
-        int each = gpus ? GPUS_PER_NODE : CORES_PER_NODE;
+        int each = gpus ? PlainNodes.GPUS_PER_NODE : CORES_PER_NODE;
         if (total > (long) each * NodeLimits.NODES_MAX) {
             throw new SchedulerFailure(
                     "cannot have " + total + " processors (expected: at most " + each * NodeLimits.NODES_MAX + ")");
         }
-        VirtualCluster cluster = VirtualCluster.empty();
-        for (int first = 0; first < total; first += each) {
-            int count = Math.min(each, total - first);
-            cluster.register(
-                    String.format(Locale.ROOT, "node-%05d", first / each),
-                    PlainNodes.spec(gpus ? 0 : count, 0, gpus ? count : 0, ""));
-        }
+        VirtualCluster cluster = PlainNodes.cluster(total, each, gpus);
         GangForm form = new GangForm("", false);
         return new ExternalDispatcher(
                 command,
@@ -185,10 +175,7 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
     private QueuedJob start(GangPlacement gang, long now) {
         QueuedJob job = job(gang.getJobUid());
         cluster.start(gang.getJobUid());
-        List<String> nodes = gang.getPlacementsList().stream()
-                .sorted(Comparator.comparingInt(Placement::getIndex))
-                .map(Placement::getNode)
-                .toList();
+        List<String> nodes = GangMeasures.nodesByRank(gang);
         running.put(job.id(), new Running(gang.getJobUid(), nodes));
         used += job.processors();
         measures.ifPresent(all -> all.started(nodes, now));

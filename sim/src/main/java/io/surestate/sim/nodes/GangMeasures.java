@@ -1,5 +1,8 @@
 package io.surestate.sim.nodes;
 
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Placement;
+import java.util.Comparator;
 import java.util.List;
 
 /** Accumulates the placement metrics of a replay on nodes. Not thread-safe; times in seconds. */
@@ -104,5 +107,13 @@ final class GangMeasures {
 
     private static double share(double part, double all) {
         return all == 0 ? 0 : part / all;
+    }
+
+    /** Returns the node of each task of a gang. */
+    static List<String> nodesByRank(GangPlacement gang) {
+        return gang.getPlacementsList().stream()
+                .sorted(Comparator.comparingInt(Placement::getIndex))
+                .map(Placement::getNode)
+                .toList();
     }
 }
