@@ -54,7 +54,7 @@ class SimulateTest {
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
-        assertThat(run.out().lines()).hasSize(5);
+        assertThat(run.out().lines()).hasSize(6);
         assertThat(run.out())
                 .startsWith("POLICY  BACKFILL  JOBS  BOUNDED SLOWDOWN  P99")
                 .containsPattern("fcfs +none +3 +1\\.4333 ")
@@ -95,6 +95,44 @@ class SimulateTest {
                         "makespanSeconds");
         assertThat(run("simulate", "--workload", log(), "-o", "yaml").out()).startsWith("policies:\n");
         assertThat(run("simulate", "--workload", log(), "-o", "name").out()).isEqualTo("fcfs\n");
+    }
+
+    @Test
+    void saysWhichRowIsOfTheServersScheduler() throws IOException {
+        assertThat(run("simulate", "--workload", log(), "--policy", "area-learned,surestate", "--node-procs", "2")
+                        .out())
+                .containsPattern("surestate +easy +3 +1\\.3000 ")
+                .contains(
+                        "(area-learned: a simple model that reserves by counting processors, not the servers' scheduler)")
+                .contains("(surestate: the servers' scheduler and ledger on nodes of 2 processors;");
+        String json = run("simulate", "--workload", log(), "--policy", "fcfs,surestate", "-o", "json")
+                .out();
+        assertThat(new JsonMapper().readTree(json).findValuesAsText("model")).containsExactly("simple", "servers");
+    }
+
+    @Test
+    void onlyTheSimpleModelTakesAJobThatIsWiderThanAGang() throws IOException {
+        String wide = "swf:" + file("wide.swf", "; MaxProcs: 163840\n1 0 -1 10 65536 -1 -1 65536 10" + REST);
+
+        assertThat(run("simulate", "--workload", wide, "--policy", "area-learned")
+                        .code())
+                .isZero();
+        assertThat(run("simulate", "--workload", wide, "--policy", "surestate").err())
+                .startsWith("ssctl: USAGE: --policy surestate (processors of a job): ");
+    }
+
+    @Test
+    void replaysGpuJobsOnTheServersScheduler() throws IOException {
+        String philly = "philly:" + file("a.csv", "num_gpu,submit_time,duration\n2,0,10000\n4,1000,10000\n");
+        String nodes = "nodes:" + file("planned.yaml", SUPERNODE);
+
+        assertThat(run("simulate", "--workload", philly, "--procs", "4", "--policy", "surestate")
+                        .out())
+                .containsPattern("surestate +easy +2 +1\\.4500 +1\\.9 +75\\.00% ")
+                .doesNotContain("simple model");
+        assertThat(run("simulate", "--workload", philly, "--cluster", nodes, "--policy", "surestate")
+                        .out())
+                .containsPattern("surestate +easy +2 +1\\.4500 .* 100\\.0% +0\\.250 +0\\.0%\n");
     }
 
     @Test
@@ -248,7 +286,12 @@ class SimulateTest {
             delimiter = '|',
             value = {
                 "--workload nope:x | --workload: \"nope:x\" (expected: swf:FILE, philly:FILE, gavel:FILE, openb:FILE, nextflow:FILE, sacct:FILE)",
-                "--workload LOG --policy slow | --policy: \"slow\" (expected: fcfs, sjf, f1, area, area-learned)",
+                "--workload LOG --policy slow | --policy: \"slow\" (expected: fcfs, sjf, f1, area, area-learned, surestate)",
+                "--workload LOG --policy surestate --procs 20001 | --workload: too large for --policy surestate (expected: at most 20000 processors",
+                "--workload LOG --policy surestate --node-procs 0 | --node-procs: ",
+                "--workload LOG --node-procs 2 | --node-procs: given without --pool",
+                "--workload philly:x --policy surestate --node-procs 2 | --node-procs: given without --pool",
+                "--workload philly:x --policy surestate --live | --policy surestate: given with --live",
                 "--workload LOG --backfill some | --backfill: \"some\" (expected: none, strict, easy, easy-sjbf, easy++)",
                 "--workload LOG --procs many | --procs: \"many\" (expected: a number from 1 to 2147483647)",
                 "--workload LOG --procs 0 | --procs: \"0\" (expected: a number from 1 to 2147483647)",

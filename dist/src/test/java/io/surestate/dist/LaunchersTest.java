@@ -249,7 +249,13 @@ class LaunchersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"simulate --pool=p, 4", "simulate --workload sacct:jobs, 4", "simulate --pools, 1", "pool --pool p, 1"})
+    @CsvSource({
+        "simulate --pool=p, 4",
+        "simulate --workload sacct:jobs, 4",
+        "simulate --policy surestate, 4",
+        "simulate --pools, 1",
+        "pool --pool p, 1"
+    })
     void optimizesOnlyLongReplays(String arguments, int compilers) {
         assertThat(arguments("ssctl " + arguments, "")).contains("-XX:TieredStopAtLevel=" + compilers);
     }

@@ -1,5 +1,7 @@
 package io.surestate.cli.simulate;
 
+import io.surestate.api.Ranges;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.output.OutputFormat;
@@ -31,13 +33,30 @@ final class DemandOptions {
                     "swf: switch nodes with this boot time, idle time and warm reserve, such as 5m,10m, and compare waste and waits with a machine that is always on; may be repeated.")
     private List<String> pools = List.of();
 
-    @Option(names = "--node-procs", paramLabel = "N", description = "With --pool: processors of each node. Default: 1.")
+    @Option(
+            names = "--node-procs",
+            paramLabel = "N",
+            description = "swf, with --pool or --policy surestate: processors of each node. Default: 1.")
     private Optional<Integer> nodeProcessors = Optional.empty();
 
-    boolean given() {
-        if (nodeProcessors.isPresent() && pools.isEmpty()) {
-            throw CliException.usage("--node-procs: given without --pool (expected: both)");
+    /** Refuses {@code --node-procs} unless the replay puts the processors of a batch log into nodes. */
+    void checkNodeProcessors(String workload, List<String> policies) {
+        boolean servers = ServersPolicy.isAmong(policies) && workload.startsWith(TraceFile.SWF + ":");
+        if (nodeProcessors.isPresent() && pools.isEmpty() && !servers) {
+            throw CliException.usage("--node-procs: given without --pool (expected: with --pool, or with "
+                    + ServersPolicy.OPTION + " on a workload of form swf)");
         }
+        Ranges.problem("--node-procs", nodeProcessors(), 1, NodeLimits.CORES_PER_NODE_MAX)
+                .ifPresent(problem -> {
+                    throw CliException.usage(problem);
+                });
+    }
+
+    int nodeProcessors() {
+        return nodeProcessors.orElse(1);
+    }
+
+    boolean given() {
         return forecast || !periodic.isEmpty() || !pools.isEmpty();
     }
 
@@ -54,7 +73,7 @@ final class DemandOptions {
                     printer,
                     TraceErrors.of(trace.file(), () -> LogBacktest.read(trace.file(), TraceBounds.ordinary())));
         } else if (periodic.isEmpty()) {
-            PoolSimulation.run(context, printer, trace, pools, nodeProcessors.orElse(1));
+            PoolSimulation.run(context, printer, trace, pools, nodeProcessors());
         } else {
             PeriodicSimulation.run(context, printer, trace, periodic);
         }

@@ -27,7 +27,6 @@ record GangSetup(GangCluster cluster, GangForm form) {
         if (cluster.held() > 0) {
             notes.add(cluster.held() + " current allocations are kept for the whole replay; pending jobs are left out");
         }
-        notes.add("the start time of the head of the queue is estimated by counting GPUs");
         return notes;
     }
 }

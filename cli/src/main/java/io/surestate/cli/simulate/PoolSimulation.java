@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.Words;
-import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.PoolLimits;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
@@ -38,11 +37,9 @@ final class PoolSimulation {
     private PoolSimulation() {}
 
     static void run(CliContext context, Printer printer, TraceFile trace, List<String> pools, int nodeProcessors) {
-        Ranges.problem("--node-procs", nodeProcessors, 1, NodeLimits.CORES_PER_NODE_MAX)
-                .or(() -> Ranges.problem(OPTION + " (times given)", pools.size(), 1, SETTINGS_MAX))
-                .ifPresent(problem -> {
-                    throw CliException.usage(problem);
-                });
+        Ranges.problem(OPTION + " (times given)", pools.size(), 1, SETTINGS_MAX).ifPresent(problem -> {
+            throw CliException.usage(problem);
+        });
         Workload workload = TraceErrors.of(
                 trace.file(), () -> SwfLogs.whole(trace.file(), OptionalInt.empty(), TraceBounds.ordinary()));
         PeriodicSimulation.checkSize(workload, OPTION, PoolLimits.NODES_PER_POOL_MAX);

@@ -9,6 +9,7 @@ import java.util.Optional;
  * The results of one queue policy.
  *
  * @param backfill empty for a user's scheduler
+ * @param model what decided the starts: {@code simple}, {@code servers} or {@code external}
  * @param outcome the mean over all replays
  * @param dropped jobs of the trace that were not replayed
  * @param gangs placement statistics, the mean over all replays; empty if GPUs are only counted
@@ -18,6 +19,7 @@ import java.util.Optional;
 record QueueRow(
         String policy,
         String backfill,
+        String model,
         QueueOutcome outcome,
         long dropped,
         Optional<GangOutcome> gangs,

@@ -16,6 +16,7 @@ import io.surestate.sim.batch.Workload;
 import io.surestate.sim.nodes.ExternalDispatcher;
 import io.surestate.sim.nodes.GangOutcome;
 import io.surestate.sim.nodes.NodeMachine;
+import io.surestate.sim.nodes.SchedulerReplay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class QueueSimulation {
 
     private final List<QueueOrder> orders;
     private final List<Backfill> backfills;
+    private final Optional<ServersPolicy> servers;
     private final Schedulers schedulers;
     private final boolean gpus;
     private final EventOrder events;
@@ -46,6 +48,7 @@ final class QueueSimulation {
     private QueueSimulation(
             List<QueueOrder> orders,
             List<Backfill> backfills,
+            Optional<ServersPolicy> servers,
             Schedulers schedulers,
             boolean gpus,
             EventOrder events,
@@ -55,6 +58,7 @@ final class QueueSimulation {
             Optional<GangSetup> gangSetup) {
         this.orders = orders;
         this.backfills = backfills;
+        this.servers = servers;
         this.schedulers = schedulers;
         this.gpus = gpus;
         this.events = events;
@@ -70,13 +74,17 @@ final class QueueSimulation {
             List<String> policies,
             Schedulers schedulers,
             QueueOptions options,
+            int nodeProcessors,
             Optional<GangSetup> gangSetup) {
-        List<QueueOrder> orders = EnumOption.all(
-                "--policy", policies.isEmpty() ? ORDER_DEFAULT : policies, QueueOrder.values(), QueueOrder::label);
+        List<QueueOrder> orders = orders(policies.isEmpty() ? ORDER_DEFAULT : policies);
         List<Backfill> backfills = EnumOption.all("--backfill", options.backfill(), Backfill.values(), Backfill::label);
         EventOrder events = events(options);
         List<Long> jitterSeeds = options.jitterSeeds();
         Workload workload = QueueTraces.read(trace, options, gangSetup);
+        boolean gpus = !trace.form().equals(TraceFile.SWF);
+        Optional<ServersPolicy> servers = ServersPolicy.isAmong(policies)
+                ? Optional.of(ServersPolicy.of(workload, gpus, nodeProcessors, gangSetup))
+                : Optional.empty();
         JobLog log = options.oracle() ? workload.log().withExactRequests() : workload.log();
         List<Supplier<JobLog>> logs = new ArrayList<>();
         long jobs = 0;
@@ -90,15 +98,22 @@ final class QueueSimulation {
         return new QueueSimulation(
                 orders,
                 backfills,
+                servers,
                 schedulers,
-                !trace.form().equals(TraceFile.SWF),
+                gpus,
                 events,
                 workload,
                 logs,
                 jobs
                         * ((long) orders.size() * backfills.size()
+                                + (servers.isPresent() ? 1 : 0)
                                 + schedulers.commands().size()),
                 gangSetup);
+    }
+
+    /** Returns those of the policies that run in the simple model. */
+    private static List<QueueOrder> orders(List<String> policies) {
+        return EnumOption.all("--policy", policies, QueueOrder.values(), QueueOrder::label, ServersPolicy.NAME);
     }
 
     private static EventOrder events(QueueOptions options) {
@@ -125,6 +140,12 @@ final class QueueSimulation {
     List<String> notes(List<QueueRow> rows) {
         List<String> notes = new ArrayList<>(workload.assumptions());
         gangSetup.ifPresent(nodes -> notes.addAll(nodes.assumptions()));
+        if (!orders.isEmpty()) {
+            notes.add(String.join(", ", orders.stream().map(QueueOrder::label).toList())
+                    + ": a simple model that reserves by counting " + (gpus ? "GPUs" : "processors")
+                    + ", not the servers' scheduler");
+        }
+        servers.ifPresent(policy -> notes.add(policy.note()));
         if (workload.dropped() > 0) {
             notes.add(workload.dropped() + " jobs of the trace cannot be replayed on this machine and are left out");
         }
@@ -138,20 +159,21 @@ final class QueueSimulation {
         return notes;
     }
 
-    /** Runs every combination of queue order and backfill policy, and then the user's schedulers. */
+    /** Runs every combination of queue order and backfill policy, then the servers' scheduler, and then the user's schedulers. */
     List<QueueRow> run(Progress progress) {
         List<QueueRow> rows = new ArrayList<>();
         for (QueueOrder order : orders) {
             for (Backfill backfill : backfills) {
                 ReplaySetting setting = new ReplaySetting(order, backfill, events, workload.processors());
-                rows.add(row(backfill.label(), log -> run(setting, log, progress)));
+                rows.add(row(backfill.label(), "simple", log -> run(setting, log, progress)));
             }
         }
-        schedulers.commands().forEach(command -> rows.add(row("", log -> run(command, log, progress))));
+        servers.ifPresent(policy -> rows.add(row(Backfill.EASY.label(), "servers", log -> run(policy, log, progress))));
+        schedulers.commands().forEach(command -> rows.add(row("", "external", log -> run(command, log, progress))));
         return rows;
     }
 
-    private QueueRow row(String backfill, Function<JobLog, Run> replay) {
+    private QueueRow row(String backfill, String model, Function<JobLog, Run> replay) {
         Run first = replay.apply(logs.get(0).get());
         List<QueueOutcome> outcomes = new ArrayList<>(List.of(first.replayed.outcome()));
         List<GangOutcome> gangs = new ArrayList<>(first.gangs.stream().toList());
@@ -163,6 +185,7 @@ final class QueueSimulation {
         return new QueueRow(
                 first.policy,
                 backfill,
+                model,
                 QueueOutcome.mean(outcomes),
                 workload.dropped(),
                 gangs.isEmpty() ? Optional.empty() : Optional.of(GangOutcome.mean(gangs)),
@@ -177,6 +200,12 @@ final class QueueSimulation {
                 new NodeMachine(gangSetup.get().cluster(), gangSetup.get().form(), setting.predictsEnds());
         Replayed replayed = new BatchReplay(setting, machine, log, progress).play();
         return new Run(setting.order().label(), replayed, Optional.of(machine.outcome()));
+    }
+
+    private static Run run(ServersPolicy policy, JobLog log, Progress progress) {
+        SchedulerReplay replay = policy.replay().apply(log);
+        Replayed replayed = replay.play(progress);
+        return new Run(ServersPolicy.NAME, replayed, replay.outcome());
     }
 
     private Run run(String command, JobLog log, Progress progress) {

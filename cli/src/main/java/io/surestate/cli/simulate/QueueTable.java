@@ -37,6 +37,7 @@ final class QueueTable {
         QueueOutcome outcome = row.outcome();
         json.writeStringField("name", row.policy());
         json.writeStringField("backfill", row.backfill());
+        json.writeStringField("model", row.model());
         json.writeNumberField("jobs", outcome.jobs());
         json.writeNumberField("dropped", row.dropped());
         json.writeNumberField("boundedSlowdown", outcome.boundedSlowdown());

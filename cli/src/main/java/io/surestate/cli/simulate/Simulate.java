@@ -37,6 +37,7 @@ import picocli.CommandLine.Option;
             "  sacct:FILE   a Slurm site's jobs, from sacct -P, on --cluster under --rules",
             "",
             "Policies of swf, philly and gavel:",
+            "  surestate runs the servers' scheduler. The others run in a simple model:",
             "  fcfs, sjf (shortest request first), f1 (a published formula), area (least",
             "  processors x time first; jobs pending for a day go first), area-learned (by",
             "  learned run times; jobs pending for a day and a half go first)",
@@ -47,7 +48,7 @@ import picocli.CommandLine.Option;
             "  requests, learned (as the servers do), bandit, fixed rules such as p90*1.15",
             "",
             "Examples:",
-            "  ssctl simulate --workload swf:kth.swf.gz --policy fcfs,area-learned",
+            "  ssctl simulate --workload swf:kth.swf.gz --policy fcfs,surestate",
             "  ssctl simulate --workload swf:kth.swf.gz --backfill easy,easy-sjbf -o json",
             "  ssctl simulate --workload swf:lublin.swf --policy fcfs,sjf,f1 \\",
             "      --backfill strict --sequences 10x1024",
@@ -131,6 +132,7 @@ public final class Simulate implements Callable<Integer> {
     @Override
     public Integer call() {
         live.check(!workload.isEmpty());
+        demand.checkNodeProcessors(workload, policies);
         try {
             Optional<Path> faultTrace = faults.file(!schedulers.isEmpty());
             if (faultTrace.isPresent()) {
@@ -205,6 +207,10 @@ public final class Simulate implements Callable<Integer> {
             throw CliException.usage(
                     "--cluster, --procs: given with --live (expected: left out, the cluster has its nodes)");
         }
+        if (ServersPolicy.isAmong(policies)) {
+            throw CliException.usage(
+                    ServersPolicy.OPTION + ": given with --live (expected: with --cluster or --procs)");
+        }
         PlotFile page = PlotFile.of(plot);
         queue(trace, page, Optional.of(cluster.gangSetup(question())));
     }
@@ -230,7 +236,12 @@ public final class Simulate implements Callable<Integer> {
 
     private void queue(TraceFile trace, PlotFile page, Optional<GangSetup> gangSetup) {
         QueueSimulation simulation = QueueSimulation.of(
-                trace, policies, new QueueSimulation.Schedulers(schedulers, faults.restartSeconds()), queue, gangSetup);
+                trace,
+                policies,
+                new QueueSimulation.Schedulers(schedulers, faults.restartSeconds()),
+                queue,
+                demand.nodeProcessors(),
+                gangSetup);
         List<QueueRow> rows;
         try (ProgressLine progress = ProgressLine.on(context, simulation.totalJobs(), "jobs")) {
             rows = simulation.run(progress::step);
