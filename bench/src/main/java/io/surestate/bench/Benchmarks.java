@@ -1,17 +1,9 @@
 package io.surestate.bench;
 
 import io.surestate.bench.commit.ColdStart;
-import io.surestate.bench.commit.CommitLoad;
-import io.surestate.bench.commit.DeviceRaceLoad;
-import io.surestate.bench.commit.TlsCost;
 import io.surestate.bench.compare.Compare;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.job.HistoryQueries;
-import io.surestate.bench.job.ImageStart;
-import io.surestate.bench.job.JobListTime;
-import io.surestate.bench.job.JobLoad;
-import io.surestate.bench.job.ProcessLoad;
-import io.surestate.bench.job.QueueLoad;
 import io.surestate.bench.job.ReplayYear;
 import io.surestate.bench.job.UsageYear;
 import io.surestate.bench.placement.GangBench;
@@ -23,21 +15,14 @@ import io.surestate.bench.prediction.SizeCost;
 import io.surestate.bench.prediction.TypeAccuracy;
 import io.surestate.bench.prediction.TypeCost;
 import io.surestate.bench.recovery.CrashRestartTime;
-import io.surestate.bench.recovery.ElectionSoak;
-import io.surestate.bench.recovery.FailoverTime;
-import io.surestate.bench.recovery.JoinLoad;
 import io.surestate.bench.recovery.NodeLossTime;
 import io.surestate.bench.recovery.RestartTime;
-import io.surestate.bench.replay.LiveReplay;
 import io.surestate.bench.replay.PowerThroughput;
 import io.surestate.bench.replay.RegionWait;
-import io.surestate.bench.scale.AgentFleet;
-import io.surestate.bench.scale.ConsoleFrames;
 import io.surestate.bench.scale.IdleCost;
 import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
 import io.surestate.bench.service.ServiceReplay;
-import io.surestate.bench.state.PersistentMapBench;
 import io.surestate.bench.state.PlanApplyBench;
 import io.surestate.client.SurestateException;
 import java.io.PrintWriter;
@@ -62,30 +47,17 @@ import picocli.CommandLine.Spec;
         description = "Run a benchmark.",
         synopsisSubcommandLabel = "NAME",
         subcommands = {
-            AgentFleet.class,
             ColdStart.class,
-            CommitLoad.class,
             Compare.class,
-            ConsoleFrames.class,
-            DeviceRaceLoad.class,
             CrashRestartTime.class,
-            ElectionSoak.class,
-            FailoverTime.class,
             Faults.class,
             ForecastCost.class,
             HistoryQueries.class,
             UsageYear.class,
             ReplayYear.class,
             IdleCost.class,
-            ImageStart.class,
-            JobListTime.class,
-            JobLoad.class,
-            JoinLoad.class,
-            LiveReplay.class,
             NodeLossTime.class,
             PlacementMixes.class,
-            ProcessLoad.class,
-            QueueLoad.class,
             PowerThroughput.class,
             RegionWait.class,
             RestartTime.class,
@@ -93,14 +65,12 @@ import picocli.CommandLine.Spec;
             ServerStartTime.class,
             ServiceReplay.class,
             SizeCost.class,
-            TlsCost.class,
             TopologyComparison.class,
             TypeAccuracy.class,
             TypeCost.class
         })
 public final class Benchmarks implements Callable<Integer> {
-    static final List<Class<?>> JMH =
-            List.of(GangBench.class, PersistentMapBench.class, PlacementBench.class, PlanApplyBench.class);
+    static final List<Class<?>> JMH = List.of(GangBench.class, PlacementBench.class, PlanApplyBench.class);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -6,10 +6,16 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.surestate.bench.compare.Compare;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,21 +52,46 @@ class BenchmarksTest {
                 .extracting(line -> line.substring(0, line.indexOf(' ')))
                 .containsExactlyInAnyOrderElementsOf(benchmarks);
         assertThat(lines)
-                .anyMatch(line -> line.matches("JobLoad JOBS TASKS CALLERS NODES WARM_UP_JOBS +Measure jobs .*"))
-                .anyMatch(line -> line.matches("DeviceRaceLoad \\[CLIENTS] \\[COMMITS] +Measure commits .*"))
+                .anyMatch(line -> line.matches("NodeLossTime LOSSES LEASE_SECONDS AGENTS +Measure the time .*"))
+                .anyMatch(line -> line.matches("ColdStart \\[SECONDS] +Measure how long .*"))
                 .anyMatch(line -> line.matches("PlacementBench \\[JMH_OPTION\\.\\.\\.] +Measure the time .*"));
+    }
+
+    @Test
+    void everyBenchmarkHasItsCommandOnAPage() throws IOException {
+        StringBuilder pages = new StringBuilder();
+        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                pages.append(Files.readString(page));
+            }
+        }
+        List<String> commands = new ArrayList<>();
+        Benchmarks.commandLine().getSubcommands().keySet().forEach(name -> commands.add("bench/run " + name));
+        try (Stream<Path> files = Files.list(Path.of("."))) {
+            files.filter(Files::isRegularFile)
+                    .filter(Files::isExecutable)
+                    .forEach(script -> commands.add("bench/" + script.getFileName()));
+        }
+
+        assertThat(commands)
+                .contains("bench/run GangBench", "bench/busy-site")
+                .filteredOn(command -> !Pattern.compile(Pattern.quote(command) + "(?![\\w-])")
+                        .matcher(pages)
+                        .find())
+                .as("benchmarks that no page in docs names; describe or delete them")
+                .isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({
         "'', NAME: missing (expected: ",
         "Nothing 1, 'NAME: \"Nothing\" (expected: '",
-        "JobLoad 600 64, 'Missing required parameters: ''CALLERS'', ''NODES'', ''WARM_UP_JOBS'''",
-        "JobLoad 600 many 16 40 300, '(TASKS): \"many\" (expected: a whole number, 1 or more)'",
-        "JobLoad 600 64 0 40 300, '(CALLERS): \"0\" (expected: a whole number, 1 or more)'",
+        "NodeLossTime 1, 'Missing required parameters: ''LEASE_SECONDS'', ''AGENTS'''",
+        "NodeLossTime 1 many 3, '(LEASE_SECONDS): \"many\" (expected: a whole number, 1 or more)'",
+        "NodeLossTime 1 10 0, '(AGENTS): \"0\" (expected: a whole number, 1 or more)'",
         "ScaleLoad 100000 2, NODES: 100000 (expected: at most 20000)",
         "NodeLossTime 1 10 1, AGENTS: 1 (expected: 2 or more)",
-        "CommitLoad here 1 1 1, 'server: \"here\" (expected: host:port'",
         "TopologyComparison no-such-file.csv, TRACE: no-such-file.csv: no such file",
         "TopologyComparison ., TRACE: .: cannot be read",
         "faults --kinds kill, '--kinds: kill (expected: stop-leader, '",

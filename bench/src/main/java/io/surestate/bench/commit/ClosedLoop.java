@@ -6,8 +6,6 @@ import io.surestate.bench.harness.StallTimeout;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,7 +48,6 @@ public final class ClosedLoop {
     }
 
     private final Supplier<Worker> workers;
-    private final Executor starter;
     private final AtomicLong succeeded = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final Histogram micros = new ConcurrentHistogram(LATENCY_MICROS_MAX, 3);
@@ -59,23 +56,7 @@ public final class ClosedLoop {
     private volatile boolean stopping;
 
     public ClosedLoop(Supplier<Worker> workers) {
-        this(workers, Runnable::run);
-    }
-
-    private ClosedLoop(Supplier<Worker> workers, Executor starter) {
         this.workers = workers;
-        this.starter = starter;
-    }
-
-    /** A loop of the same workers that starts at most so many calls a second. It catches up after a delay. */
-    @SuppressWarnings("FutureReturnValueIgnored") // A call reports to its completion.
-    public ClosedLoop paced(long perSecond, ScheduledExecutorService timer) {
-        long intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        AtomicLong dueNanos = new AtomicLong(System.nanoTime());
-        return new ClosedLoop(
-                workers,
-                call -> timer.schedule(
-                        call, dueNanos.getAndAdd(intervalNanos) - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 
     /** Runs in the background until {@link #stop}; the latch counts the workers that have not ended. */
@@ -134,7 +115,7 @@ public final class ClosedLoop {
         if (stopping && worker.canStop()) {
             ended.countDown();
         } else {
-            starter.execute(() -> worker.call(new Completion(() -> next(worker, ended))));
+            worker.call(new Completion(() -> next(worker, ended)));
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Tracks which jobs of a run have been allocated, succeeded and finished. Thread-safe. */
+/** Tracks which jobs of a run have been allocated and finished. Thread-safe. */
 final class JobProgress implements ViewListener {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final int NAMES_SHOWN = 5;
@@ -26,8 +26,7 @@ final class JobProgress implements ViewListener {
     private final StallTimeout limit;
     private final Map<String, String> namesByUid = new ConcurrentHashMap<>();
     private final Set<String> allocated = ConcurrentHashMap.newKeySet();
-    private final Set<String> succeeded = ConcurrentHashMap.newKeySet();
-    private final Map<String, Long> finishedNanos = new ConcurrentHashMap<>();
+    private final Set<String> finished = ConcurrentHashMap.newKeySet();
 
     /** @param phaseNow asks the cluster for the phase of a job, by name */
     JobProgress(String prefix, int jobs, UnaryOperator<String> phaseNow, StallTimeout limit) {
@@ -52,14 +51,11 @@ final class JobProgress implements ViewListener {
             Job job = event.getJob();
             namesByUid.put(job.getUid(), job.getName());
             JobPhase phase = job.getStatus().getPhase();
-            if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
-                succeeded.add(job.getName());
-            }
             if (phase == JobPhase.JOB_PHASE_SUCCEEDED || phase == JobPhase.JOB_PHASE_RUNNING) {
                 allocated.add(job.getName());
             }
         } else if (event.hasJobRemoved() && namesByUid.containsKey(event.getJobRemoved())) {
-            finishedNanos.put(namesByUid.get(event.getJobRemoved()), System.nanoTime());
+            finished.add(namesByUid.get(event.getJobRemoved()));
         }
     }
 
@@ -68,7 +64,7 @@ final class JobProgress implements ViewListener {
     }
 
     void awaitFinished() throws InterruptedException {
-        await("not finished", finishedNanos.keySet());
+        await("not finished", finished);
     }
 
     private void await(String lacking, Set<String> seen) throws InterruptedException {
@@ -86,14 +82,5 @@ final class JobProgress implements ViewListener {
                 .collect(Collectors.joining(", "));
         String more = missing.size() > NAMES_SHOWN ? " and " + (missing.size() - NAMES_SHOWN) + " more" : "";
         return missing.size() + " of " + jobs + " jobs " + lacking + ": " + shown + more;
-    }
-
-    int succeeded() {
-        return succeeded.size();
-    }
-
-    /** When each job was seen to be over, by name, as {@link System#nanoTime} has it. */
-    Map<String, Long> finishedNanos() {
-        return Map.copyOf(finishedNanos);
     }
 }

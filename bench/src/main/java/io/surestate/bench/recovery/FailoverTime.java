@@ -1,49 +1,18 @@
 package io.surestate.bench.recovery;
 
 import io.surestate.bench.harness.BenchCluster;
-import io.surestate.bench.harness.IntegerArgument;
 import io.surestate.testkit.cluster.Api;
-import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
-import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
-/** Measures leader failover time on three idle server processes with the default election timeout. */
-@Command(
-        name = "FailoverTime",
-        description = "Measure the time from SIGKILL of the leader to the next acknowledged submit through a survivor.")
-public final class FailoverTime implements Callable<Integer> {
+/** Measures the time from SIGKILL of the leader to the next acknowledged submission through a survivor. */
+public final class FailoverTime {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int WARM_UP_JOBS = 200;
 
-    @Parameters(
-            paramLabel = "TRIALS",
-            converter = IntegerArgument.Positive.class,
-            defaultValue = "10",
-            description = "Kills of a leader (default: ${DEFAULT-VALUE}).")
-    private int trials;
-
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        BenchCluster.useShippedFlags();
-        BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
-            List<Long> millis = measure(cluster, api, trials);
-            System.out.printf(
-                    "leader kill to next commit: min %d median %d p99 %d max %d ms, %d trials%n",
-                    millis.get(0),
-                    millis.get(trials / 2),
-                    millis.get((int) Math.ceil(0.99 * trials) - 1),
-                    millis.get(trials - 1),
-                    trials);
-        });
-        return CommandLine.ExitCode.OK;
-    }
+    private FailoverTime() {}
 
     /** Milliseconds of each trial, sorted. */
     public static List<Long> measure(ProcessCluster cluster, Api api, int trials) {

@@ -1,4 +1,4 @@
-/** Elections, and the time to recover from the loss of servers and nodes. */
+/** Measures the time to recover from the loss of servers and nodes. */
 @NullMarked
 package io.surestate.bench.recovery;
 

@@ -1,4 +1,4 @@
-/** Job logs on real servers, under power budgets and across regions. */
+/** Replays jobs under power budgets and across regions. */
 @NullMarked
 package io.surestate.bench.replay;
 

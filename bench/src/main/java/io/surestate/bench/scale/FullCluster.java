@@ -26,7 +26,7 @@ final class FullCluster {
     private static final int TASK_MILLICORES = 3_000;
 
     static final int TASKS_PER_NODE = 20;
-    /** One thread simulates all nodes and tasks, and would fall behind the default heartbeat. {@link AgentFleet} uses that. */
+    /** One thread simulates all nodes and tasks, and would fall behind the default heartbeat. */
     static final Timing TIMING = new Timing(
             Duration.ofSeconds(60),
             Duration.ofSeconds(2),

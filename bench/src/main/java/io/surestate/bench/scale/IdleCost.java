@@ -1,7 +1,6 @@
 package io.surestate.bench.scale;
 
 import io.surestate.bench.harness.BenchCluster;
-import io.surestate.bench.harness.CpuTimes;
 import io.surestate.bench.harness.IntegerArgument;
 import io.surestate.bench.harness.ReadyNodes;
 import java.io.IOException;
@@ -9,9 +8,15 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -50,7 +55,7 @@ public final class IdleCost implements Callable<Integer> {
                             name,
                             (seconds - before.getOrDefault(name, 0.0)) * 1e6 / SECONDS));
             System.out.println("log entries: " + (api.status().getRevision() - revision));
-            System.out.println("threads: " + CpuTimes.threadNames(cluster.serverProcess(0)));
+            System.out.println("threads: " + threadNames(cluster.serverProcess(0)));
         });
         return CommandLine.ExitCode.OK;
     }
@@ -65,5 +70,21 @@ public final class IdleCost implements Callable<Integer> {
                 .results()
                 .forEach(line -> seconds.put(line.group(1), Double.valueOf(line.group(2))));
         return seconds;
+    }
+
+    /** Returns the names of a process's threads, as the kernel shortens them. */
+    private static Set<String> threadNames(ProcessHandle process) throws IOException {
+        Set<String> names = new TreeSet<>();
+        try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(process.pid()), "task"))) {
+            for (Path thread : threads) {
+                try {
+                    names.add(Files.readString(thread.resolve("comm"), StandardCharsets.ISO_8859_1)
+                            .strip());
+                } catch (NoSuchFileException ended) {
+                    // The thread has ended since it was listed.
+                }
+            }
+        }
+        return names;
     }
 }

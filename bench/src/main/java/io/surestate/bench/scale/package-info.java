@@ -1,4 +1,4 @@
-/** What many nodes cost the servers and the console. */
+/** What many nodes cost the servers. */
 @NullMarked
 package io.surestate.bench.scale;
 

@@ -1,4 +1,4 @@
-/** The data structures and the apply thread of the state machine. */
+/** Measures the apply thread of the state machine. */
 @NullMarked
 package io.surestate.bench.state;
 

@@ -53,7 +53,7 @@ public final class DeviceRace {
      * @param problems what the watcher saw that must not be; empty = nothing
      * @param left allocations that are live at the end
      */
-    public record Result(int committed, int refused, long nanos, long revisionsSeen, List<String> problems, int left) {
+    public record Result(int committed, int refused, long revisionsSeen, List<String> problems, int left) {
         public Result {
             problems = List.copyOf(problems);
         }
@@ -64,7 +64,6 @@ public final class DeviceRace {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ClusterClient watching = new ClusterClient(servers, new Random());
                 HolderWatch holders = new HolderWatch(watching)) {
-            long began = System.nanoTime();
             CountDownLatch half = new CountDownLatch(clients * commitsEach / 2);
             Future<?> midway = threads.submit(() -> {
                 half.await();
@@ -82,13 +81,11 @@ public final class DeviceRace {
                 return true;
             });
             long last = lastRevision(running);
-            long nanos = System.nanoTime() - began;
             midway.get();
             watched.get();
             return new Result(
                     committed.get(),
                     refused.get(),
-                    nanos,
                     holders.revisionsSeen(),
                     last > 0 ? holders.problems() : List.of("nothing was committed"),
                     holders.live());

@@ -248,18 +248,6 @@ public final class ProcessCluster implements AutoCloseable {
         restartAgent(name);
     }
 
-    /** That many agents, as {@link #startAgent(String, String, String)} each, named {@code name-0} on, all in one process. */
-    public void startAgents(String name, int count, String cores, String memory) {
-        List<String> arguments = new ArrayList<>();
-        for (int number = 0; number < count; number++) {
-            String agent = name + "-" + number;
-            configureAgent(agent, cores, memory, layout.endpoints());
-            arguments.addAll(List.of(
-                    "--config", write(agent, secured(agent, String.valueOf(agentConfigs.get(agent))))));
-        }
-        start(name, "io.surestate.agent.AgentMain", arguments);
-    }
-
     private void configureAgent(String name, String cores, String memory, List<Endpoint> endpoints) {
         String servers =
                 endpoints.stream().map(endpoint -> "\"" + endpoint + "\"").collect(Collectors.joining(", "));
