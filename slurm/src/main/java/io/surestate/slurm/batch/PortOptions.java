@@ -3,11 +3,11 @@ package io.surestate.slurm.batch;
 import io.surestate.api.Names;
 import io.surestate.api.PortNames;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,10 +28,11 @@ final class PortOptions {
         int count = text.isEmpty() ? usual : text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
         if (count < 0 || count > most) {
             submitter.warn("ignored: " + Names.message("--resv-ports", text, "a number up to " + most));
-        } else if (count > 0 && cluster.featureLevel() < FeatureLevels.NAMED_PORTS) {
-            submitter.warn("--resv-ports is ignored below feature level " + FeatureLevels.NAMED_PORTS);
-        } else {
-            names.addAll(PortNames.numbered(count));
+        } else if (count > 0) {
+            MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.PORTS_FIELD_NUMBER)
+                    .ifPresentOrElse(
+                            level -> submitter.warn("--resv-ports is ignored below feature level " + level),
+                            () -> names.addAll(PortNames.numbered(count)));
         }
         return names;
     }

@@ -3,11 +3,11 @@ package io.surestate.slurm.batch;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.SavedState;
+import io.surestate.api.v1.StallPolicy;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Times;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 
 /** Translates the options that say what happens to a script after a stall, a failure or the loss of a node. */
 final class RecoveryOptions {
@@ -22,9 +22,10 @@ final class RecoveryOptions {
                 .ifPresent(pattern -> {
                     if (!spec.hasStall()) {
                         options.refuse(JobOption.STALL_PATTERN, "--stall-timeout too");
-                    } else if (cluster.featureLevel() < FeatureLevels.SAVED_STATE) {
-                        options.refuse(
-                                JobOption.STALL_PATTERN, "a cluster at feature level " + FeatureLevels.SAVED_STATE);
+                    } else {
+                        MissingLevel.of(cluster, StallPolicy.getDescriptor(), StallPolicy.PATTERN_FIELD_NUMBER)
+                                .ifPresent(level ->
+                                        options.refuse(JobOption.STALL_PATTERN, "a cluster at feature level " + level));
                     }
                     spec.getStallBuilder().setPattern(pattern);
                 });
@@ -36,11 +37,10 @@ final class RecoveryOptions {
         }
         options.get(JobOption.SAVES_STATE.ifDeclared(), RecoveryOptions::savedState)
                 .ifPresent(saved -> {
-                    if (cluster.featureLevel() < FeatureLevels.SAVED_STATE) {
-                        submitter.warn("--saves-state is ignored below feature level " + FeatureLevels.SAVED_STATE);
-                    } else {
-                        spec.setSavesState(saved);
-                    }
+                    MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.SAVES_STATE_FIELD_NUMBER)
+                            .ifPresentOrElse(
+                                    level -> submitter.warn("--saves-state is ignored below feature level " + level),
+                                    () -> spec.setSavesState(saved));
                 });
         if (retries || options.has(JobOption.REQUEUE.ifDeclared())) {
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_STOP);

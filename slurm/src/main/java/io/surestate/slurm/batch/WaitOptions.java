@@ -3,6 +3,7 @@ package io.surestate.slurm.batch;
 import io.surestate.api.Dependency;
 import io.surestate.api.Names;
 import io.surestate.api.TimeLimits;
+import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
@@ -10,11 +11,12 @@ import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 
 /** Translates the options that decide how long a job waits: its minimum time, its priority, and what a failed dependency does. */
 final class WaitOptions {
+    private static final String BELOW_LEVEL = "the cluster is below feature level ";
+
     private WaitOptions() {}
 
     /** Applies the options. The spec must already have its other times and its dependencies. */
@@ -32,16 +34,28 @@ final class WaitOptions {
                 && !kills.orElseGet(() -> !cluster.mode().keepsUnsatisfiableJobPending())) {
             spec.getDependenciesBuilder().setKeepPending(true);
         }
-        if (spec.getMinTimeLimitMillis() != 0 && cluster.featureLevel() < FeatureLevels.MIN_TIME_LIMIT) {
-            spec.clearMinTimeLimitMillis();
-            submitter.warn("the cluster is below feature level 10, ignored: --time-min");
+        fitToLevel(spec, options, cluster, submitter);
+    }
+
+    private static void fitToLevel(
+            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        if (spec.getMinTimeLimitMillis() != 0) {
+            MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.MIN_TIME_LIMIT_MILLIS_FIELD_NUMBER)
+                    .ifPresent(level -> {
+                        spec.clearMinTimeLimitMillis();
+                        submitter.warn(BELOW_LEVEL + level + ", ignored: --time-min");
+                    });
         }
-        if (spec.getDependencies().getKeepPending() && cluster.featureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
-            spec.getDependenciesBuilder().clearKeepPending();
-            submitter.warn("the cluster is below feature level 10, ignored: --kill-on-invalid-dep");
+        if (spec.getDependencies().getKeepPending()) {
+            MissingLevel.of(cluster, Dependencies.getDescriptor(), Dependencies.KEEP_PENDING_FIELD_NUMBER)
+                    .ifPresent(level -> {
+                        spec.getDependenciesBuilder().clearKeepPending();
+                        submitter.warn(BELOW_LEVEL + level + ", ignored: --kill-on-invalid-dep");
+                    });
         }
-        if (spec.getDependencies().getAny() && cluster.featureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
-            options.refuse(JobOption.DEPENDENCY, "no ?, while the cluster is below feature level 10");
+        if (spec.getDependencies().getAny()) {
+            MissingLevel.of(cluster, Dependencies.getDescriptor(), Dependencies.ANY_FIELD_NUMBER)
+                    .ifPresent(level -> options.refuse(JobOption.DEPENDENCY, "no ?, while " + BELOW_LEVEL + level));
         }
     }
 

@@ -132,8 +132,7 @@ public final class JobControl {
                 UpdateJobRequest.Builder request = UpdateJobRequest.newBuilder();
                 settings.applyTo(job, request);
                 if (request.hasChanges()) {
-                    cluster.level()
-                            .require(FeatureLevels.ELEMENT_CHANGES, "to change more than a time limit or priority");
+                    cluster.level().requireFor(request.getChanges());
                 }
                 return request;
             });

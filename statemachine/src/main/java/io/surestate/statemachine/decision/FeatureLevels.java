@@ -185,9 +185,6 @@ public final class FeatureLevels {
     /** The time limit of a job with a minimum is lowered at its start. */
     public static final int MIN_TIME_LIMIT = 10;
 
-    /** A job can declare that it saves its own state, and its stall policy can have a pattern. */
-    public static final int SAVED_STATE = 10;
-
     /** A run records its waits for lost nodes, and at its end how much of its work was kept. */
     public static final int RUN_RECORDS = 10;
 
