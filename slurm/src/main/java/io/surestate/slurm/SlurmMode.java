@@ -1,7 +1,7 @@
 package io.surestate.slurm;
 
-import io.surestate.api.SlurmEditions;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import java.util.Map;
 import java.util.Optional;

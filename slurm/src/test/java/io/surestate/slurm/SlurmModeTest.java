@@ -3,8 +3,8 @@ package io.surestate.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.CaseFormat;
-import io.surestate.api.SlurmEditions;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import java.io.IOException;
 import java.lang.reflect.Method;

@@ -1,7 +1,7 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
-import io.surestate.api.SlurmEditions;
+import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.SchedulingGrpc;

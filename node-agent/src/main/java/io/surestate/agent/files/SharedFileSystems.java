@@ -1,6 +1,6 @@
 package io.surestate.agent.files;
 
-import io.surestate.api.TaskPaths;
+import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.DesiredTask;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.JobGates;
-import io.surestate.api.KeptSteps;
 import io.surestate.api.Words;
+import io.surestate.api.task.KeptSteps;
 import io.surestate.api.v1.CheckpointCommit;
 import io.surestate.api.v1.CheckpointHistory;
 import io.surestate.api.v1.ErrorCode;

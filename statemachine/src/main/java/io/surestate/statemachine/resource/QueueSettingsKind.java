@@ -1,8 +1,8 @@
 package io.surestate.statemachine.resource;
 
 import io.surestate.api.Ranges;
-import io.surestate.api.SlurmEditions;
 import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;

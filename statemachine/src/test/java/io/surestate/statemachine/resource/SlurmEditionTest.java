@@ -4,7 +4,7 @@ import static io.surestate.statemachine.resource.ResourceKinds.QUEUE_SETTINGS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.SlurmEditions;
+import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.ResourceAction;

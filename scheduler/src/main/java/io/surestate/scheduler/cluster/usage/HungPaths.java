@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster.usage;
 
-import io.surestate.api.TaskPaths;
+import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;

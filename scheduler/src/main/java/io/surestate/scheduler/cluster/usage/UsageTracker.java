@@ -1,8 +1,8 @@
 package io.surestate.scheduler.cluster.usage;
 
-import io.surestate.api.TaskPaths;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
+import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;

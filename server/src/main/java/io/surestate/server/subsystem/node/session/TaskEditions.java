@@ -1,7 +1,7 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.SlurmEditions;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EnvVar;

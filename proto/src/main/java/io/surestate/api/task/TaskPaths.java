@@ -1,5 +1,6 @@
-package io.surestate.api;
+package io.surestate.api.task;
 
+import io.surestate.api.ImageName;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.Mount;

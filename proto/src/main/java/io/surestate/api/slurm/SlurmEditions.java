@@ -1,5 +1,6 @@
-package io.surestate.api;
+package io.surestate.api.slurm;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.ClusterMeta;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.surestate.api;
+package io.surestate.api.task;
 
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.CheckpointHistory;
