@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -164,6 +165,8 @@ class SlurmKeysTest {
 
     @ParameterizedTest
     @MethodSource("keys")
+    @Tag("slurm")
+    @Tag("smoke")
     void eachKeyIsConvertedOrListedOrHasNoEffect(String where, String key) throws IOException {
         String result = importWith(where, key);
 

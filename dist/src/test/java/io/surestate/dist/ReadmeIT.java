@@ -43,6 +43,8 @@ class ReadmeIT {
     }
 
     @Test
+    @Tag("packaging")
+    @Tag("smoke")
     void completionIsAScriptThatTheShellTakes() {
         Shell shell = new Shell(Map.of());
         assertThat(shell.run("bash -n <(./ssctl completion bash)", PATIENCE_SECONDS)

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher, its Perl client and the resident process work against a local cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("packaging")
 class ResidentIT {
     private static final Duration SOON = CommandHost.SOON;
 
@@ -66,11 +67,13 @@ class ResidentIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"sinfo -o '%n é %c'", "ssctl job get nobody 2>&1 >/dev/null", "ssctl node list >/dev/full"})
+    @Tag("smoke")
     void outputAndExitCodeAreThoseOfAJvm(String command) {
         assertThat(served(command)).isEqualTo(run("export SSCTL_RESIDENT=0; " + command));
     }
 
     @Test
+    @Tag("smoke")
     void aJobInheritsTheDirectoryLimitsAndVariablesOfItsCaller() {
         String submit = """
                 mkdir -p 'my work' && cd 'my work' && umask 027 && ulimit -Sc 12 -n 200
@@ -99,6 +102,7 @@ class ResidentIT {
                 "mkdir -p h/.config/surestate && echo 'sever: a' >h/.config/surestate/config.yaml && HOME=$PWD/h SSCTL_SERVER= squeue; sever",
                 "sbatch -H -J tz --wrap true && echo $(($(date -u +%s -d $(TZ=Asia/Tokyo squeue -h -n tz -o %V)) - $(date -u +%s -d $(TZ=UTC squeue -h -n tz -o %V)))); 32400"
             })
+    @Tag("smoke")
     void filesAndVariablesAreThoseOfTheCaller(String command, String expected) {
         assertThat(served(command).output()).contains(expected);
     }
@@ -111,7 +115,6 @@ class ResidentIT {
                 "echo near >input && srun --input input cat; near",
                 "mkdir -p up && printf '#!/bin/sh\\necho again' | ssctl job submit -f - --upload up --dry-run; echo again"
             })
-    @Tag("packaging")
     void whatOnlyTheCallerCanReadIsReadByItsOwnJvm(String command, String expected) {
         long before = jvms();
 
@@ -120,7 +123,6 @@ class ResidentIT {
     }
 
     @Test
-    @Tag("packaging")
     void commandsShareAConnectionButNoCredentials() {
         int port = ServerPorts.take();
         String init = "ssctl cluster init --no-agents --cluster-id tls --host n1=127.0.0.1:" + port + " --dir ";
@@ -147,6 +149,7 @@ class ResidentIT {
     }
 
     @Test
+    @Tag("smoke")
     void aSignalEndsTheCommandAsItEndsAJvm() throws IOException, InterruptedException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Shell.Running waiting =
@@ -163,7 +166,6 @@ class ResidentIT {
     }
 
     @Test
-    @Tag("packaging")
     void aChangeIsNotRepeatedIfTheProcessDiesDuringIt() throws IOException, InterruptedException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Shell.Running waiting =
@@ -177,7 +179,6 @@ class ResidentIT {
     }
 
     @Test
-    @Tag("packaging")
     void aFrozenProcessIsBypassedSilentlyAndReplaced() {
         Shell.Result expected = served("ssctl whoami");
         ProcessHandle frozen = residents().get(0);
@@ -189,7 +190,6 @@ class ResidentIT {
     }
 
     @Test
-    @Tag("packaging")
     void theFirstUseMakesTheClassDataArchiveAndAnUpgradeEndsTheProcess() {
         await().atMost(SOON).until(() -> Files.exists(directory.resolve("archived")));
         assertThat(residents()).isNotEmpty();
@@ -200,6 +200,7 @@ class ResidentIT {
     }
 
     @Test
+    @Tag("smoke")
     void srunForwardsItsInputAndReturnsTheOutputAndExitCodeOfItsTask() {
         Shell.Result result =
                 served("head -c 5000000 /dev/urandom >data; cksum <data; srun sh -c 'cksum; exit 7' <data");
@@ -212,7 +213,6 @@ class ResidentIT {
 
     @ParameterizedTest
     @CsvSource({"TERM, 143", "KILL, 137"})
-    @Tag("packaging")
     void theJobOfSrunEndsWithItAndNoThreadStays(String signal, int code) throws InterruptedException {
         long before = jvms();
         Shell.Running srun = shell.start("srun -J " + signal + " sh -c 'echo runs; exec tail -f /dev/null'");
@@ -233,7 +233,6 @@ class ResidentIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    @Tag("packaging")
     void aSignalCancelsTheJobWhileNobodyReadsTheOutput(int descriptor) {
         Shell.Result result = served("""
                 mkfifo pipe%1$d; exec 7<>pipe%1$d
@@ -254,12 +253,12 @@ class ResidentIT {
         "srun tail -f /dev/null </, the input cannot be read",
         "srun absent </dev/null, 'not found: its script, or'"
     })
-    @Tag("packaging")
     void srunNamesWhatIsWrongAndTakesTheInputOfNohupForNone(String command, String expected) {
         assertThat(served(command).output()).contains(expected);
     }
 
     @Test
+    @Tag("smoke")
     void aDirectoryThatOthersCanEnterIsNotUsed() {
         long before = jvms();
 
@@ -269,6 +268,7 @@ class ResidentIT {
     }
 
     @Test
+    @Tag("smoke")
     void theProcessHoldsNoVariablesOfItsFirstCaller() {
         assertThat(run("cat /proc/" + residents().get(0).pid() + "/environ").output())
                 .contains("PATH=")

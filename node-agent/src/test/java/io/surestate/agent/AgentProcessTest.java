@@ -98,6 +98,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("safety")
     void theWatchdogKillsGuardedTasksOfAFrozenAgent() {
         leader.leaseMillis = SHORT_LEASE_MILLIS;
         Process agent = start();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,8 @@ class StepLogTest {
     }
 
     @Test
+    @Tag("slurm")
+    @Tag("smoke")
     void aHundredThousandStepsLeaveTheRunningTheFirstFailedAndTheLatest() throws IOException {
         String longText = " " + "n".repeat(200) + " " + "\u20ac".repeat(100) + "\n";
         StepLogFile log = new StepLogFile(directory);

@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many agents against one overloaded leader, in virtual time. The leader works off one queue, in order of arrival. */
+@Tag("agent")
+@Tag("smoke")
 class RegistrationStormTest {
     private static final int AGENTS = 100;
     private static final long LEASE_MILLIS = 20_000;

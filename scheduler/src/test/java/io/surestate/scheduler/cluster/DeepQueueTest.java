@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +88,8 @@ class DeepQueueTest {
     }
 
     @Property(tries = 30, seed = "20261231")
+    @Tag("scheduling")
+    @Tag("smoke")
     void aQueueThatOffersEveryJobMakesTheSamePlans(@ForAll long seed) throws TextFormat.ParseException {
         Random random = new Random(seed);
         TestCluster skipping = new RandomWorkload(seed, random.nextBoolean()).cluster;

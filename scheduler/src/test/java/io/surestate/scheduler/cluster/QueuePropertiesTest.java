@@ -58,6 +58,8 @@ class QueuePropertiesTest {
     }
 
     @Property(tries = 40, seed = SEED)
+    @Tag("scheduling")
+    @Tag("smoke")
     void usageMatchesTheLedgerStaysUnderTheMaximaAndReturnsToZero(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
         TestCluster cluster = workload.cluster;

@@ -78,6 +78,8 @@ class ModelTest {
     }
 
     @Property(tries = 15, seed = SEED, shrinking = ShrinkingMode.BOUNDED)
+    @Tag("simulation")
+    @Tag("smoke")
     void theCoreIsWhatTheModelIsOnDisk(@ForAll @Size(200) List<@IntRange(max = NUMBERS) Integer> numbers)
             throws IOException {
         check(numbers, RocksStateStore::open, 90);

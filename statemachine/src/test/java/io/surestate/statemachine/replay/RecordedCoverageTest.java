@@ -18,12 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the logs of {@link RecordedLogsTest} exercise what they are meant to guard. A new transition needs a log
  * that takes it, recorded under the name of the coming release.
  */
+@Tag("safety")
 class RecordedCoverageTest {
     private static final Set<JobState> MIRRORED =
             EnumSet.of(JobState.PENDING, JobState.RUNNING, JobState.SUCCEEDED, JobState.FAILED, JobState.CANCELLED);

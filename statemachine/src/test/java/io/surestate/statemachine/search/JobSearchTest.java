@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +160,8 @@ class JobSearchTest {
     }
 
     @Test
+    @Tag("replication")
+    @Tag("smoke")
     void itsCostDoesNotGrowWithTheHistoryOrTheQueue() {
         long few = costOfOneUsersDay(20);
         long many = costOfOneUsersDay(200);

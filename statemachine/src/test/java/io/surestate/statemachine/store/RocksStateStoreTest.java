@@ -7,6 +7,7 @@ import io.surestate.log.v1.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -60,6 +61,8 @@ class RocksStateStoreTest extends StateStoreContract {
     }
 
     @Test
+    @Tag("replication")
+    @Tag("smoke")
     void theManifestOfRocksDbStaysSmall() throws IOException {
         Path checkpoint = directory;
         try (StateStore store = open(directory.resolve("flushing"))) {

@@ -26,6 +26,8 @@ class SwarmTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("simulation")
+    @Tag("smoke")
     void theFeaturesWorkTogether(long seed) {
         assertThat(Seeds.run(SimSettings.swarm(seed), directory).starts()).isPositive();
     }

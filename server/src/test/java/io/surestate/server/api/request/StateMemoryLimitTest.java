@@ -20,6 +20,7 @@ import io.surestate.statemachine.state.value.HeapSize;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -140,6 +141,8 @@ class StateMemoryLimitTest {
 
     @ParameterizedTest
     @CsvSource({"1, 200000, live jobs: 200001", "5000, 200, live tasks: 1005000"})
+    @Tag("replication")
+    @Tag("smoke")
     void onePrincipalGetsTheWholeLimitOnJobsAndTasksAndOthersTheReserve(int tasks, int jobs, String message) {
         StateMemoryLimit memory = new StateMemoryLimit(1L << 40);
         Envelope loop = submitAs("loop", tasks);

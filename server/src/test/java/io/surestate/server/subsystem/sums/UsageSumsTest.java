@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,6 +220,8 @@ class UsageSumsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("simulation")
+    @Tag("smoke")
     void sumsAgreeWithTheModelAlsoAfterAPurgeANewLeaderAndARestore(int seed, @TempDir Path directory) {
         Random random = new Random(seed);
         start(FeatureLevels.NEWEST);
