@@ -348,4 +348,15 @@ class SimulateTest {
                 .contains("--policy: \"best\" (expected: bestfit, ")
                 .contains("surestate");
     }
+
+    @Test
+    void theServersSchedulerRefusesCenturiesOfWork(@TempDir Path own) throws IOException {
+        Path log = Files.writeString(
+                own.resolve("long.swf"),
+                "; MaxProcs: 4\n" + "1 0 0 600000000 4 -1 -1 4 600000000 -1 1 1 1 1 1 1 -1 -1\n".repeat(40));
+
+        assertThat(run("simulate", "--workload", "swf:" + log, "--policy", "surestate")
+                        .err())
+                .contains("at most 20 years of work");
+    }
 }

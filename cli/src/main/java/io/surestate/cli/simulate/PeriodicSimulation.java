@@ -35,7 +35,7 @@ final class PeriodicSimulation {
     /** Pre-allocation begins after five. */
     private static final int RUNS_MIN = 6;
     /** Twenty years. */
-    private static final long LOG_SECONDS_MAX = 631_152_000;
+    static final long LOG_SECONDS_MAX = 631_152_000;
 
     private static final List<PeriodicReplay.Setting> SETTINGS = List.of(
             new PeriodicReplay.Setting(false, false),
