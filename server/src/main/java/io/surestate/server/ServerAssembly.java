@@ -92,8 +92,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A submitted job reaches {@code JobSubsystem} after the transport has authenticated its caller. A follower forwards
  * it to the leader. There the job is validated, and every subsystem may complete or refuse it. {@code Mutations} then
- * adds the request's key and hands the command to {@code GroupCommit}. The caller gets its answer once the leader has
- * applied the entry.
+ * adds the request's key, by which a repeated request is recognized, and hands the command to {@code GroupCommit}. The
+ * caller gets its answer once the leader has applied the entry.
  *
  * <p>{@link #start} returns once the server listens, and {@link #close} stops everything.
  */

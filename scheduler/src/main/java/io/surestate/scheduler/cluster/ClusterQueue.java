@@ -63,9 +63,10 @@ import java.util.random.RandomGenerator;
  * <p>The caller shows it each new state with {@link #follow}, and each changed job with {@link #update}, which queues a
  * job that may start. {@link #plan} first completes the gangs that restart in place. Then a {@code SchedulingPass}
  * tries the queued jobs in order. The first job that is blocked can get the backfill reservation, and later ones then
- * start only if they are not expected to delay it. If nothing starts, {@code Preemptor} looks for victims, and then
- * {@code Growth} adds tasks to elastic gangs. The caller commits the plan. A job that the ledger refused backs off and
- * is queued again. {@link #nextPlanMillis} says when there is work although nothing has changed.
+ * start only if they are not expected to delay it. {@code Preemptor} looks for victims if nothing starts, or before the
+ * pass if it is overdue. If the plan is still empty, {@code Growth} adds tasks to elastic gangs. The caller commits the
+ * plan. A job that the ledger refused backs off and is queued again. {@link #nextPlanMillis} says when there is work
+ * although nothing has changed.
  *
  * <p>Times are cluster time. This class is not thread-safe, except for {@link #predict} and the methods that say so.
  */

@@ -24,8 +24,8 @@ import io.surestate.statemachine.state.value.JobState;
  *
  * <ul>
  *   <li>A job's state changes only by a {@code JobTransition}.
- *   <li>The first failure ends the attempt and stops the other tasks. Only an elastic gang above its minimum can go on
- *       without a task.
+ *   <li>A task that fails ends the attempt and stops the others. An elastic gang above its minimum can go on without a
+ *       task that is lost or preempted.
  *   <li>The next attempt begins only after every task of the last one has ended.
  *   <li>A task that is asked to stop keeps its resources until its end is certain, even if its job is removed by force.
  *   <li>A checkpoint step is committed only when the whole gang has it.

@@ -27,11 +27,11 @@ import java.util.Optional;
  *   <li>Only hard constraints are checked. Whether a placement is a good one is left to the scheduler.
  * </ul>
  *
- * <p>A handler first asks {@link #refusal} whether the plan is too large. {@link #commit} then runs a {@code
- * GangCommit} for each gang, in a branch of the transaction: {@code Evictor} stops its victims, {@code GangCheck} looks
- * for conflicts, and {@code AllocationWriter} writes its allocations. A gang that needs what its victims still hold is
- * nominated, and starts when they have ended. {@code ConflictAdvice} adds to each conflict the revision that the
- * scheduler should see before it tries again.
+ * <p>A handler first asks {@link #refusal} whether the plan is too large or names an impossible revision. {@link
+ * #commit} then runs a {@code GangCommit} for each gang, in a branch of the transaction: {@code Evictor} stops its
+ * victims, {@code GangCheck} looks for conflicts, and {@code AllocationWriter} writes its allocations. A gang that
+ * needs what its victims still hold is nominated, and starts when they have ended. {@code ConflictAdvice} adds to each
+ * conflict the revision that the scheduler should see before it tries again.
  */
 final class PlanCommit {
     private PlanCommit() {}

@@ -55,7 +55,9 @@ class JobFieldDeclarationsTest {
         added.keySet().removeAll(released);
 
         added.forEach((name, declared) -> {
-            assertThat(declared.getLevel()).as("the level of %s", name).isEqualTo(FeatureLevels.NEWEST);
+            assertThat(declared.getLevel())
+                    .as("the level of %s, which no release knows", name)
+                    .isEqualTo(FeatureLevels.NEWEST);
             assertThat(declared.getCheckedBy()).as(name).isEqualTo(JobField.Checker.SERVERS_AND_CLIENTS);
         });
     }
@@ -73,8 +75,9 @@ class JobFieldDeclarationsTest {
         carried.add("target_count");
 
         assertThat(DeclaredField.all()
-                        .filter(field -> field.declaration().getUpdate() != JobField.Update.NEVER)
+                        .filter(field -> field.declaration().getUpdateValue() > JobField.Update.NEVER_VALUE)
                         .map(field -> field.descriptor().getName()))
+                .as("the fields that declare updates, against those of JobPatch and UpdateJobRequest")
                 .containsExactlyInAnyOrderElementsOf(carried);
     }
 }

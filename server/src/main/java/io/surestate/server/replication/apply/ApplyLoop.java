@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns committed log entries into the state that the rest of a server reads. It runs on followers as on the leader,
- * and is the only way by which that state changes.
+ * and that state changes only here, by an entry or by a snapshot.
  *
  * <p>These rules always hold:
  *

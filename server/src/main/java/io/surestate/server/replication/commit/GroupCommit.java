@@ -31,10 +31,10 @@ import java.util.function.Supplier;
  * <p>These rules always hold:
  *
  * <ul>
- *   <li>Commands wait only until they are as many as those in flight, or fill an entry. So an idle server adds no
- *       delay, and load makes entries larger instead of more.
- *   <li>The number and size of pending commands are bounded, and each principal has a share of the bound. Commands that
- *       free resources, such as agents' reports, are never refused for it.
+ *   <li>At most four entries are in flight. Below that, commands wait only until they are as many as those in flight,
+ *       or fill an entry. So an idle server adds no delay, and load makes entries larger instead of more.
+ *   <li>The number and size of pending commands are bounded, and each principal has a share of the bound. Agents'
+ *       reports, releases and fences are never refused for it.
  *   <li>An entry carries the leader's time and the cluster's feature level, so that apply needs no clock.
  *   <li>A failure says whether the command may have taken effect. The client can then repeat it under the same request
  *       id.

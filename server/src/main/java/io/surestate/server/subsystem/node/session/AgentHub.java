@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A node has one session. A second agent of the same name is refused while the first is alive.
- *   <li>A lease is renewed only after a read-index round that began after the heartbeat arrived, so a leader that has
- *       lost its quorum renews nothing.
+ *   <li>A lease is renewed only after a read-index round that began after the heartbeat arrived. In such a round a
+ *       quorum confirms that this server still leads, so a leader that has lost its quorum renews nothing.
  *   <li>No lease is renewed once a suspicion of the node is proposed, until the log has cleared it. So the servers know
  *       by when the node's last lease has expired.
  *   <li>The heartbeats of a healthy node cause no log entry. Sessions are not replicated, and agents register again
