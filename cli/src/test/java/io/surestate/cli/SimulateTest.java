@@ -197,6 +197,7 @@ class SimulateTest {
             value = {
                 "--pack rack | 2 | --pack: \"rack\" (expected: a known topology level: supernode)",
                 "--required | 2 | --required: given alone (expected: with --pack)",
+                "--fake-nodes 1xnvl72 | 2 | --fake-nodes: given with --cluster (expected: one of them)",
                 "--procs 4 | 2 | --procs: given with --cluster (expected: one of them)",
             })
     void refusesWhatNodesCannotMean(String args, int code, String message) throws IOException {
@@ -208,6 +209,20 @@ class SimulateTest {
 
         assertThat(run.err()).contains(message);
         assertThat(run.code()).isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2xnvl72, nvlink, 50.00%", "1xcloudmatrix384, supernode, 9.38%"})
+    void replaysGpuJobsOnSimulatedSupernodes(String nodes, String level, String utilization) throws IOException {
+        String philly = "philly:" + file("a.csv", "num_gpu,submit_time,duration\n72,0,10000\n");
+
+        CommandRun run =
+                run("simulate", "--workload", philly, "--fake-nodes", nodes, "--pack", level, "--policy", "surestate");
+
+        assertThat(run.out())
+                .as(run.err())
+                .containsIgnoringCase("in one " + level)
+                .contains(utilization, "100.0%");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.surestate.agent;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.agent.discovery.CpuList;
 import io.surestate.agent.environment.RdmaPolicy;
-import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.launch.RetentionPolicy;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
@@ -14,6 +13,7 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.Quantity;
+import io.surestate.manifest.hardware.FakeNodes;
 import io.surestate.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  *     for a stopped task whose job has no {@code stopGrace}; 0s to 1h. Default: {@code 5s}.
  * @param stopGraceMax Longest time between SIGTERM and SIGKILL for any task; 0s to 1h. Default: {@code 1h}.
  * @param fakeNodes Simulate up to 20,000 nodes instead of managing this one, as {@code NODESxDEVICES}, such as
- *     {@code 1000x8}. If {@code dataDir} has a directory {@code power}, a node runs only while a file of its name is in it.
+ *     {@code 1000x8}, or as supernodes, such as {@code 4xnvl72} or {@code 2xcloudmatrix384}.
+ *     If {@code dataDir} has a directory {@code power}, a node runs only while a file of its name is in it.
  *     Default: none.
  * @param sysfsRoot Mount point of sysfs. Default: {@code /sys}.
  * @param discovery How devices are discovered.
@@ -360,7 +361,7 @@ public record AgentConfig(
         stopGraceMax = grace("stopGraceMax", stopGraceMax == null ? STOP_GRACE_MAX : stopGraceMax);
         fakeNodes = orEmpty(fakeNodes);
         if (!fakeNodes.isEmpty()) {
-            FakeNodes.Count.parse(fakeNodes);
+            FakeNodes.parse("fakeNodes", fakeNodes);
         }
         sysfsRoot = orEmpty(sysfsRoot);
         if (sysfsRoot.isEmpty()) {

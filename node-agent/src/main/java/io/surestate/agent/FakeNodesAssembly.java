@@ -6,10 +6,10 @@ import com.google.protobuf.ByteString;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.BootClock;
 import io.surestate.agent.core.NodeSnapshot;
-import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.fake.FakeTelemetry;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.SimulatedPower;
+import io.surestate.agent.fake.SimulatedWatchdog;
 import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.net.GrpcAgentLink;
 import io.surestate.agent.net.ProcUptime;
@@ -18,7 +18,9 @@ import io.surestate.agent.output.SimulatedStreams;
 import io.surestate.agent.probe.Prober;
 import io.surestate.agent.probe.ReadinessStage;
 import io.surestate.agent.stage.TaskRunner;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.client.ClusterClient;
+import io.surestate.manifest.hardware.FakeNodes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +38,7 @@ final class FakeNodesAssembly {
     /** The process, not started yet. */
     static AgentProcess of(AgentConfig config, DataDir dataDir, RandomGenerator random) throws IOException {
         AgentContext agent = AgentContext.of(config, dataDir, random, 1);
-        FakeNodes.Count count = FakeNodes.Count.parse(set(config.fakeNodes()));
+        FakeNodes nodes = FakeNodes.parse("fakeNodes", set(config.fakeNodes()));
         String prefix = dataDir.nodeId(random).substring(0, 24);
         BootClock clock = monotonicClock();
         List<ClusterClient> clients = new ArrayList<>();
@@ -44,7 +46,7 @@ final class FakeNodesAssembly {
         OutputStreams output = new OutputStreams(
                 () -> links.get(0).channel(), agent.threads().output(), id -> agent.data("no-output"), id -> false);
         List<AgentCore> cores = new ArrayList<>();
-        for (int number = 0; number < count.nodes(); number++) {
+        for (int number = 0; number < nodes.count(); number++) {
             if (number % STREAMS_PER_CONNECTION == 0) {
                 clients.add(agent.newClient());
             }
@@ -52,9 +54,10 @@ final class FakeNodesAssembly {
                     clients.get(clients.size() - 1), agent.threads().agent(), clock);
             links.add(link);
             int fake = number;
-            NodeSnapshot snapshot = NodeSnapshot.of(FakeNodes.spec(number, count.devices()).toBuilder()
+            NodeSpec spec = nodes.spec(number).toBuilder()
                     .setMasterPorts(set(config.masterPorts()))
-                    .build());
+                    .build();
+            NodeSnapshot snapshot = NodeSnapshot.of(spec);
             SimulatedDriver driver = new SimulatedDriver(TaskScript.fromEnvironment());
             SimulatedPower power = new SimulatedPower();
             cores.add(new AgentCore(
@@ -62,10 +65,10 @@ final class FakeNodesAssembly {
                     new AgentCore.Parts(
                             link,
                             new TaskRunner(driver, List.of(power, new ReadinessStage(Prober.SIMULATED))),
-                            FakeNodes.watchdog(),
+                            new SimulatedWatchdog(),
                             new SimulatedStreams(output, link::channel),
                             () -> snapshot,
-                            () -> Optional.of(FakeTelemetry.of(fake, count.devices(), clock.nowMillis())
+                            () -> Optional.of(FakeTelemetry.of(fake, spec.getDevicesList(), clock.nowMillis())
                                     .with(driver.usage())
                                     .withCaps(power.enforced())),
                             random),

@@ -1,7 +1,7 @@
 package io.surestate.agent;
 
 import io.surestate.agent.core.AgentCore;
-import io.surestate.agent.fake.FakeNodes;
+import io.surestate.manifest.hardware.FakeNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

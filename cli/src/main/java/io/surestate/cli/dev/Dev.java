@@ -4,9 +4,11 @@ import io.surestate.api.Names;
 import io.surestate.api.Words;
 import io.surestate.api.limits.PoolLimits;
 import io.surestate.api.v1.ClusterGrpc;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.cli.local.ChildProcess;
+import io.surestate.cli.local.FakeNodesOption;
 import io.surestate.cli.local.FreePorts;
 import io.surestate.cli.local.Installation;
 import io.surestate.cli.local.LocalCluster;
@@ -21,6 +23,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.manifest.hardware.FakeNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -44,6 +47,7 @@ import picocli.CommandLine.Option;
             "  ssctl dev --data-dir ~/surestate-dev     keep jobs and history for the next time",
             "  ssctl dev --fake-nodes 1000x8            and a thousand simulated nodes of 8 GPUs each",
             "  ssctl dev --fake-nodes 100x8 --pool      which are off until jobs need them",
+            "  ssctl dev --fake-nodes 4xnvl72           four simulated NVL72 racks",
             "  ssctl dev --regions 2                    two clusters that run each other's jobs"
         })
 public final class Dev implements Callable<Integer> {
@@ -63,17 +67,17 @@ public final class Dev implements Callable<Integer> {
     private String dataDir = "";
 
     @Option(
-            names = "--fake-nodes",
+            names = FakeNodesOption.NAME,
             paramLabel = "NxD",
-            description =
-                    "Simulate N more nodes with 64 cores, 512Gi and D accelerators each. Their tasks are simulated too: they produce no output and "
-                            + "finish after 30 s, or after FAKE_RUN_MILLIS in the job's environment.")
+            description = "Simulate more nodes. " + FakeNodesOption.FORMS
+                    + " Their tasks are simulated too: they produce no output and "
+                    + "finish after 30 s, or after FAKE_RUN_MILLIS in the job's environment.")
     private String fakeNodes = "";
 
     @Option(
             names = "--pool",
             description =
-                    "With --fake-nodes: they form the node pool fake, and are on only while jobs need them. Later starts with the same data directory keep the pool.")
+                    "With --fake-nodes NxD: they form the node pool fake, and are on only while jobs need them. Later starts with the same data directory keep the pool.")
     private boolean pool;
 
     @Option(
@@ -104,13 +108,7 @@ public final class Dev implements Callable<Integer> {
         long begun = context.time().millis();
         Installation installation = Installation.find(context.environment());
         checkPorts();
-        if (!fakeNodes.isEmpty() && !fakeNodes.matches("[1-9][0-9]{0,5}x[0-9]{1,4}")) {
-            throw CliException.usage(Names.message("--fake-nodes", fakeNodes, "nodes x devices, such as 1000x8"));
-        }
-        if (pool && (fakeNodes.isEmpty() || fakeCount() > PoolLimits.NODES_PER_POOL_MAX)) {
-            throw CliException.usage(Names.message(
-                    "--fake-nodes", fakeNodes, "with --pool, 1 to " + PoolLimits.NODES_PER_POOL_MAX + " nodes"));
-        }
+        checkFakeNodes();
         boolean temporary = dataDir.isEmpty();
         Path directory = directory();
         List<LocalServer> servers = new ArrayList<>();
@@ -151,6 +149,20 @@ public final class Dev implements Callable<Integer> {
         }
     }
 
+    private void checkFakeNodes() {
+        if (!fakeNodes.isEmpty() && fakes().supernode().isPresent() && pool) {
+            throw CliException.usage(
+                    Names.message(
+                            FakeNodesOption.NAME,
+                            fakeNodes,
+                            "nodes x devices with --pool or a data directory that has the pool, since a pool's nodes are all alike"));
+        }
+        if (pool && (fakeNodes.isEmpty() || fakes().count() > PoolLimits.NODES_PER_POOL_MAX)) {
+            throw CliException.usage(Names.message(
+                    FakeNodesOption.NAME, fakeNodes, "with --pool, 1 to " + PoolLimits.NODES_PER_POOL_MAX + " nodes"));
+        }
+    }
+
     private void checkPorts() {
         if (regions < 1 || regions > DevRegions.MAX) {
             throw CliException.usage(Names.message("--regions", Integer.toString(regions), "1 to " + DevRegions.MAX));
@@ -184,6 +196,7 @@ public final class Dev implements Callable<Integer> {
             LocalNode fakes = new LocalNode(FakePool.NAME, directory.resolve("fake-nodes"), "", "", fakeNodes);
             pool |= Files.isDirectory(fakes.power());
             if (pool) {
+                checkFakeNodes();
                 try {
                     Files.createDirectories(fakes.power());
                 } catch (IOException e) {
@@ -217,7 +230,11 @@ public final class Dev implements Callable<Integer> {
             HostLimits.warning(HostLimits.CGROUPS).ifPresent(context.out()::println);
             String first = fakeNodes.isEmpty()
                     ? " job run --follow -- echo hello"
-                    : " job run --count 4 --gpus 1 --wait -- true    (simulated tasks write nothing)";
+                    : " job run --count 4 "
+                            + (fakes().kind() == DeviceKind.DEVICE_KIND_NPU
+                                    ? "--pack supernode --require-pack"
+                                    : "--gpus 1")
+                            + " --wait -- true    (simulated tasks write nothing)";
             context.out()
                     .println("Try in another terminal:  " + command
                             + first.replace(
@@ -242,7 +259,7 @@ public final class Dev implements Callable<Integer> {
                         () -> status(session).filter(seen -> seen.getNodesReady() > 0));
                 DevRegions.register(session, region, servers);
                 if (pool && region > 0) {
-                    applyPool(session);
+                    FakePool.apply(session, fakes());
                 }
             }
             context.out()
@@ -251,24 +268,20 @@ public final class Dev implements Callable<Integer> {
         }
     }
 
-    private int fakeCount() {
-        return Integer.parseInt(fakeNodes.substring(0, fakeNodes.indexOf('x')));
-    }
-
-    private void applyPool(Session session) {
-        FakePool.apply(session, fakeCount(), Integer.parseInt(fakeNodes.substring(fakeNodes.indexOf('x') + 1)));
+    private FakeNodes fakes() {
+        return FakeNodesOption.parse(fakeNodes);
     }
 
     private void announceFakes(Poller until, Session session) {
         if (pool) {
-            applyPool(session);
+            FakePool.apply(session, fakes());
             context.out()
-                    .println("Pool " + FakePool.NAME + " can start " + Words.counted(fakeCount(), "simulated node")
+                    .println("Pool " + FakePool.NAME + " can start " + Words.counted(fakes().count(), "simulated node")
                             + (regions == 1 ? "." : " in each region."));
             context.out().flush();
             return;
         }
-        int wanted = fakeCount() + 1;
+        int wanted = fakes().count() + 1;
         until.found(
                 "the simulated nodes",
                 READY_MAX.multipliedBy(2),

@@ -3,44 +3,43 @@ package io.surestate.cli.dev;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.Device;
 import io.surestate.api.v1.NodePool;
-import io.surestate.api.v1.NodePower;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTemplate;
 import io.surestate.command.connect.Session;
+import io.surestate.manifest.hardware.FakeNodes;
 import io.surestate.statemachine.decision.FeatureLevels;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The simulated nodes of {@code ssctl dev} as a node pool. */
 final class FakePool {
     static final String NAME = "fake";
 
-    private static final int CORES = 64;
-    private static final long MEMORY_BYTES = 512L << 30;
-    private static final long GPU_MEMORY_BYTES = 80L << 30;
-    private static final long BASE_WATTS = 1_000;
-    private static final long GPU_MAX_WATTS = 700;
-    private static final long GPU_MIN_WATTS = 200;
     private static final long IDLE_MILLIS = 60_000;
 
     private FakePool() {}
 
     /** Creates or replaces it, with a template like the agent's simulated nodes. */
-    static void apply(Session session, int nodes, int gpus) {
+    static void apply(Session session, FakeNodes nodes) {
+        // The template describes a GPU even if the nodes have none.
+        NodeSpec node = new FakeNodes(1, 1, Optional.empty()).spec(0);
+        Device gpu = node.getDevices(0);
         NodePool.Builder pool = NodePool.newBuilder()
                 .setName(NAME)
                 .setProvider(NAME)
                 .setIdleTimeMillis(IDLE_MILLIS)
                 .setPrice("1")
                 .setTemplate(NodeTemplate.newBuilder()
-                        .setCores(CORES)
-                        .setMemoryBytes(MEMORY_BYTES)
-                        .setGpus(gpus)
-                        .setGpuModel("FAKE-GPU")
-                        .setGpuMemoryBytes(GPU_MEMORY_BYTES)
-                        .setPower(NodePower.newBuilder().setBaseWatts(BASE_WATTS))
-                        .setGpuMaxWatts(GPU_MAX_WATTS)
-                        .setGpuMinWatts(GPU_MIN_WATTS)
+                        .setCores(node.getNuma(0).getCoreIdsCount())
+                        .setMemoryBytes(node.getMemoryBytes())
+                        .setGpus(nodes.devices())
+                        .setGpuModel(gpu.getModel())
+                        .setGpuMemoryBytes(gpu.getMemoryBytes())
+                        .setPower(node.getPower())
+                        .setGpuMaxWatts(gpu.getMaxWatts())
+                        .setGpuMinWatts(gpu.getMinWatts())
                         .setAttachesPools(true));
         if (session.status().getMeta().getFeatureLevel() < FeatureLevels.BOOT_FAULTS) {
             // The data directory is of an older release.
@@ -50,7 +49,7 @@ final class FakePool {
                     .clearGpuMinWatts()
                     .clearAttachesPools();
         }
-        IntStream.range(0, nodes).forEach(number -> pool.addNodes(String.format(Locale.ROOT, "fake-%05d", number)));
+        IntStream.range(0, nodes.count()).forEach(number -> pool.addNodes(FakeNodes.name(number)));
         session.call(
                 ConfigurationGrpc.getApplyResourcesMethod(),
                 ApplyResourcesRequest.newBuilder()

@@ -1,6 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.api.Names;
+import io.surestate.cli.local.FakeNodesOption;
 import io.surestate.command.CliException;
 import io.surestate.command.input.HardwareFile;
 import io.surestate.manifest.hardware.Hardware;
@@ -25,6 +26,14 @@ final class ClusterOptions {
     private String cluster = "";
 
     @Option(
+            names = FakeNodesOption.NAME,
+            paramLabel = "NxD",
+            description =
+                    "philly, gavel: place gangs on the simulated nodes of ssctl dev, instead of --cluster or --procs. "
+                            + FakeNodesOption.FORMS)
+    private String fakeNodes = "";
+
+    @Option(
             names = "--pack",
             paramLabel = "LEVEL",
             description =
@@ -39,7 +48,12 @@ final class ClusterOptions {
 
     /** Whether nodes are named. */
     boolean given() {
-        return !cluster.isEmpty();
+        return !cluster.isEmpty() || !fakeNodes.isEmpty();
+    }
+
+    /** Returns the option that names the nodes. */
+    String option() {
+        return fakeNodes.isEmpty() ? "--cluster" : FakeNodesOption.NAME;
     }
 
     /** The node list of an experiment with pods. */
@@ -60,6 +74,13 @@ final class ClusterOptions {
 
     /** Where gangs are placed; empty = nodes do not matter. */
     Optional<GangSetup> gangSetup(InputStream in) {
+        if (!fakeNodes.isEmpty()) {
+            if (!cluster.isEmpty()) {
+                throw CliException.usage("--fake-nodes: given with --cluster (expected: one of them)");
+            }
+            return Optional.of(gangSetup(
+                    fakeNodes, GangCluster.of(FakeNodesOption.parse(fakeNodes).all())));
+        }
         if (cluster.isEmpty()) {
             if (!pack.isEmpty() || required) {
                 throw CliException.usage("--pack, --required: given without nodes (expected: --cluster nodes:FILE)");
@@ -101,6 +122,7 @@ final class ClusterOptions {
                         "--cluster",
                         !cluster.isEmpty(),
                         List.of(TraceFile.OPENB, TraceFile.PHILLY, TraceFile.GAVEL, TraceFile.SACCT))
+                .note(FakeNodesOption.NAME, !fakeNodes.isEmpty(), TraceFile.GANG_FORMATS)
                 .note("--pack", !pack.isEmpty(), TraceFile.GANG_FORMATS)
                 .note("--required", required, TraceFile.GANG_FORMATS);
     }

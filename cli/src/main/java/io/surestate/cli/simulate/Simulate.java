@@ -57,6 +57,7 @@ import picocli.CommandLine.Option;
             "  ssctl simulate --workload gavel:jobs.trace --procs 128 --gpu-type v100",
             "  ssctl simulate --workload philly:trace.csv --cluster nodes:planned.yaml \\",
             "      --pack supernode --policy fcfs,sjf",
+            "  ssctl simulate --workload philly:trace.csv --fake-nodes 4xnvl72 --pack nvlink",
             "  ssctl simulate --cluster openb:nodes.csv --workload openb:pods.csv \\",
             "      --policy random,bestfit,fgd,surestate",
             "  ssctl simulate --workload swf:kth.swf.gz --scheduler 'python3 mine.py'",
@@ -205,7 +206,7 @@ public final class Simulate implements Callable<Integer> {
         uses().check(trace.form());
         if (cluster.given() || queue.procs().isPresent()) {
             throw CliException.usage(
-                    "--cluster, --procs: given with --live (expected: left out, the cluster has its nodes)");
+                    cluster.option() + ", --procs: given with --live (expected: left out, the cluster has its nodes)");
         }
         if (ServersPolicy.isAmong(policies)) {
             throw CliException.usage(
@@ -252,7 +253,7 @@ public final class Simulate implements Callable<Integer> {
 
     private Optional<GangSetup> gangSetup() {
         if (cluster.given() && queue.procs().isPresent()) {
-            throw CliException.usage("--procs: given with --cluster (expected: one of them)");
+            throw CliException.usage("--procs: given with " + cluster.option() + " (expected: one of them)");
         }
         return cluster.gangSetup(context.in());
     }

@@ -1,33 +1,37 @@
 package io.surestate.agent.fake;
 
 import io.surestate.agent.core.TelemetrySample;
+import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.Telemetry;
+import java.util.List;
 
 /** Generates varying telemetry for simulated nodes, always below the pressure thresholds. Stateless. */
 public final class FakeTelemetry {
     private static final long READING_MILLIS = 1_000;
-    private static final int POWER_LIMIT_WATTS = 700;
 
     private FakeTelemetry() {}
 
     /** The newest of a node; the same for a second. */
-    public static TelemetrySample of(int node, int devices, long nowMillis) {
+    public static TelemetrySample of(int node, List<Device> devices, long nowMillis) {
         long number = 1 + nowMillis / READING_MILLIS;
         Telemetry.Builder reading = Telemetry.newBuilder()
                 .setLoadMilli(figure(number, node, 0, 900))
                 .setMemoryUsedBytes((long) figure(number, node, 1, 256) << 30)
                 .setNetworkMilli(figure(number, node, 2, 600))
                 .setTemperatureCelsius(70)
-                .setPowerMilli(devices == 0 ? 0 : 500);
-        for (int ordinal = 0; ordinal < devices; ordinal++) {
+                .setPowerMilli(devices.isEmpty() ? 0 : 500);
+        for (Device device : devices) {
+            int ordinal = device.getOrdinal();
+            int limitWatts = (int) device.getMaxWatts();
             reading.addDevices(DeviceTelemetry.newBuilder()
                     .setOrdinal(ordinal)
                     .setUseMilli(figure(number, node, 3 + ordinal, 1_000))
-                    .setMemoryUsedBytes((long) figure(number, node, 4 + ordinal, 80) << 30)
+                    .setMemoryUsedBytes(
+                            (long) figure(number, node, 4 + ordinal, (int) (device.getMemoryBytes() >> 30)) << 30)
                     .setTemperatureCelsius(40 + figure(number, node, 5 + ordinal, 30))
-                    .setPowerWatts(figure(number, node, 6 + ordinal, POWER_LIMIT_WATTS))
-                    .setPowerLimitWatts(POWER_LIMIT_WATTS)
+                    .setPowerWatts(figure(number, node, 6 + ordinal, limitWatts))
+                    .setPowerLimitWatts(limitWatts)
                     .setClockMhz(1_980));
         }
         return new TelemetrySample(number, reading.build());

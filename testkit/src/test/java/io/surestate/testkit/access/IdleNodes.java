@@ -1,7 +1,6 @@
 package io.surestate.testkit.access;
 
 import io.grpc.stub.StreamObserver;
-import io.surestate.agent.fake.FakeNodes;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.DesiredTask;
@@ -10,7 +9,9 @@ import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskState;
+import io.surestate.manifest.hardware.FakeNodes;
 import io.surestate.testkit.cluster.ClusterLayout;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +46,7 @@ final class IdleNodes implements AutoCloseable {
                             .setNodeId(name)
                             .setBootId(name)
                             .setIncarnation(name)
-                            .setSpec(FakeNodes.spec(number, 8))));
+                            .setSpec(new FakeNodes(count, 8, Optional.empty()).spec(number))));
             var unused = thread.scheduleWithFixedDelay(
                     () -> send(AgentMessage.newBuilder()
                             .setHeartbeat(Heartbeat.newBuilder().setSequence(++heartbeats))),
