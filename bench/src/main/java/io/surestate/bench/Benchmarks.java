@@ -9,7 +9,6 @@ import io.surestate.bench.job.UsageYear;
 import io.surestate.bench.placement.GangBench;
 import io.surestate.bench.placement.PlacementBench;
 import io.surestate.bench.placement.PlacementMixes;
-import io.surestate.bench.placement.TopologyComparison;
 import io.surestate.bench.prediction.ForecastCost;
 import io.surestate.bench.prediction.SizeCost;
 import io.surestate.bench.prediction.TypeAccuracy;
@@ -24,6 +23,7 @@ import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
 import io.surestate.bench.service.ServiceReplay;
 import io.surestate.bench.state.PlanApplyBench;
+import io.surestate.bench.supernode.SupernodeBench;
 import io.surestate.client.SurestateException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
             ServerStartTime.class,
             ServiceReplay.class,
             SizeCost.class,
-            TopologyComparison.class,
+            SupernodeBench.class,
             TypeAccuracy.class,
             TypeCost.class
         })
@@ -97,7 +97,9 @@ public final class Benchmarks implements Callable<Integer> {
     static CommandLine commandLine() {
         CommandLine line = new CommandLine(new Benchmarks());
         JMH.forEach(type -> line.addSubcommand(JmhBenchmark.command(type)));
-        return line.setParameterExceptionHandler(Benchmarks::misused).setExecutionExceptionHandler(Benchmarks::failed);
+        return line.setCaseInsensitiveEnumValuesAllowed(true)
+                .setParameterExceptionHandler(Benchmarks::misused)
+                .setExecutionExceptionHandler(Benchmarks::failed);
     }
 
     @Option(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.surestate.bench.compare.Compare;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,9 +40,9 @@ class BenchmarksTest {
                 .filter(type -> type.isAnnotatedWith(Command.class)
                         && !type.isEquivalentTo(Benchmarks.class)
                         && !type.isEquivalentTo(JmhBenchmark.class))
-                .map(type -> type.isEquivalentTo(Compare.class) || type.isEquivalentTo(Faults.class)
-                        ? type.getSimpleName().toLowerCase(Locale.ROOT)
-                        : type.getSimpleName())
+                .map(type -> Benchmarks.JMH.contains(type.reflect())
+                        ? type.getSimpleName()
+                        : type.getAnnotationOfType(Command.class).name())
                 .toList();
         assertThat(run("--list")).isZero();
         List<String> lines = out.toString().lines().toList();
@@ -92,8 +90,11 @@ class BenchmarksTest {
         "NodeLossTime 1 10 0, '(AGENTS): \"0\" (expected: a whole number, 1 or more)'",
         "ScaleLoad 100000 2, NODES: 100000 (expected: at most 20000)",
         "NodeLossTime 1 10 1, AGENTS: 1 (expected: 2 or more)",
-        "TopologyComparison no-such-file.csv, TRACE: no-such-file.csv: no such file",
-        "TopologyComparison ., TRACE: .: cannot be read",
+        "supernodes no-such-file.csv, TRACE: no-such-file.csv (expected: a readable file)",
+        "supernodes pom.xml, submission_time",
+        "supernodes --load 0, '--load: \"0\" (expected: 1 to 100, or saturated)'",
+        "supernodes --fake-nodes 16x4, '--fake-nodes: \"16x4\" (expected: supernodes'",
+        "supernodes --apply nothing:, --apply",
         "faults --kinds kill, '--kinds: kill (expected: stop-leader, '",
         "faults --nodes 20001, '--nodes: 20001 (expected: at most 20000)'",
         "faults --out /, '--out: / (expected: a directory that does not exist)'",

@@ -2,6 +2,7 @@ package io.surestate.sim.driver;
 
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
@@ -46,8 +47,8 @@ import java.util.function.BooleanSupplier;
  * <p>A job passes through as follows. {@link #submit} writes it to the ledger, where it waits. When a pass places it,
  * the driver asks its {@link SimulatedJob} how long it runs, and schedules its end. If a later plan preempts it, that end
  * is dropped and the job waits again. When the clock reaches its end, the driver reports its tasks as succeeded, and
- * the next pass gives its resources to others. Only a preemption or the caller cuts a run short: the driver
- * follows neither time limits nor lost nodes.
+ * the next pass gives its resources to others. Only a preemption, {@link #loseNode} or the caller cuts a run short.
+ * The queue plans with time limits, but the driver does not enforce them.
  *
  * <p>A job that is submitted straight to the cluster is placed too, but its caller must end it. Not thread-safe.
  */
@@ -126,6 +127,29 @@ public final class ReplayDriver {
         });
         passDue = true;
         model.ended();
+    }
+
+    /** Fences a node now. Its jobs stop and wait again, unless they may not restart. The node returns by registering. */
+    public void loseNode(String name) {
+        List<String> uids = cluster.state().node(name).orElseThrow().allocations().stream()
+                .map(allocation -> allocation.getTask().getJobUid())
+                .distinct()
+                .toList();
+        cluster.fence(name, "simulated failure");
+        for (String uid : uids) {
+            cluster.stop(uid);
+            cluster.state()
+                    .job(uid)
+                    .ifPresentOrElse(
+                            entry -> {
+                                // An elastic gang runs on without the node.
+                                if (entry.job().getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING) {
+                                    interrupt(uid);
+                                }
+                            },
+                            () -> cancel(uid));
+        }
+        passDue = true;
     }
 
     /** Schedules an action, such as the boot of a node. Actions of one instant run in the order of these calls. */
@@ -231,11 +255,7 @@ public final class ReplayDriver {
     }
 
     private void committing(Plan plan) {
-        for (String victim : cluster.victims(plan.getGangsList())) {
-            if (dropEnd(victim)) {
-                Objects.requireNonNull(unfinished.get(victim)).preempted();
-            }
-        }
+        cluster.victims(plan.getGangsList()).forEach(this::interrupt);
         for (GangPlacement gang : plan.getGangsList()) {
             String uid = gang.getJobUid();
             SimulatedJob model = unfinished.get(uid);
@@ -245,6 +265,12 @@ public final class ReplayDriver {
                 running.put(uid, end);
                 ends.add(end);
             }
+        }
+    }
+
+    private void interrupt(String uid) {
+        if (dropEnd(uid)) {
+            Objects.requireNonNull(unfinished.get(uid)).preempted();
         }
     }
 

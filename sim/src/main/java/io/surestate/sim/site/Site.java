@@ -132,7 +132,7 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
     }
 
     /** Returns a cluster with these nodes and rules, and without jobs. */
-    VirtualCluster build() {
+    public VirtualCluster build() {
         VirtualCluster cluster = VirtualCluster.empty();
         for (Node node : nodes) {
             cluster.register(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.log.v1.Envelope;
@@ -111,6 +112,31 @@ class ReplayDriverTest implements ReplayHooks {
                         "1500 end j2",
                         "1500 start j1",
                         "3500 end j1");
+    }
+
+    @Test
+    void aJobThatLosesANodeStartsAgainAtOnceOnAnother() {
+        String uid = submit(1, 1, LogJobs.onCores(1), 100);
+        driver.at(
+                5_000,
+                () -> driver.loseNode(
+                        cluster.state().job(uid).orElseThrow().tasks().get(0).getNode()));
+        finish();
+
+        assertThat(events).containsExactly("1 start j1", "5 preempt j1", "5 start j1", "105 end j1");
+    }
+
+    @Test
+    void aGangFreesItsOtherNodesUntilTheLostOneReturns() {
+        Node node = cluster.state().nodes().iterator().next().node();
+        submit(1, 1, LogJobs.onCores(2), 100);
+        submit(2, 2, LogJobs.onCores(1), 10);
+        driver.at(5_000, () -> driver.loseNode(node.getName()));
+        driver.at(200_000, () -> cluster.register(node.getName(), node.getSpec()));
+        finish();
+
+        assertThat(events)
+                .containsExactly("1 start j1", "5 preempt j1", "5 start j2", "15 end j2", "200 start j1", "300 end j1");
     }
 
     @Test
