@@ -374,4 +374,13 @@ class SlurmImportTest {
                 .isEqualTo(50 * 60);
         assertThat(lines.get("").get("notRun").asInt()).isZero();
     }
+
+    @Test
+    void maxSwitchWaitMakesNoOtherGangWait() throws IOException {
+        CommandRun run = runImport(text -> text.replace(
+                "PriorityDecayHalfLife", "SchedulerParameters=defer,max_switch_wait=900\nPriorityDecayHalfLife"));
+        assertThat(run.out()).contains("defer", "max_switch_wait=900", "SBATCH_WAIT4SWITCH");
+        assertThat(imported("queuesettings/").getQueuesettings().getDomainWaitMillis())
+                .isZero();
+    }
 }

@@ -266,4 +266,12 @@ final class CapacityCache {
     NodeRow row(int node) {
         return capacity.node(node);
     }
+
+    /** Counts the innermost domains of these tasks. */
+    int domainsOf(List<TaskPlacement> tasks) {
+        return (int) tasks.stream()
+                .map(task -> offer(row(task.place().node()).name()).domains())
+                .distinct()
+                .count();
+    }
 }

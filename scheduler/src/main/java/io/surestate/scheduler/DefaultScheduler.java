@@ -116,11 +116,19 @@ public final class DefaultScheduler implements Scheduler {
         lastTasks = List.of();
         for (JobSpec variant : gang.variants()) {
             lastTasks = gang.joined().isEmpty() ? start(variant, scope) : grow(gang, variant, scope);
+            if (gang.domainsMax() > 0 && lastDomains() > gang.domainsMax()) {
+                undo();
+            }
             if (!lastTasks.isEmpty()) {
                 return Optional.of(variant);
             }
         }
         return Optional.empty();
+    }
+
+    /** Counts the innermost domains of the last {@link #take}. */
+    public int lastDomains() {
+        return rows.domainsOf(lastTasks);
     }
 
     /** Undoes the last {@link #take}. */

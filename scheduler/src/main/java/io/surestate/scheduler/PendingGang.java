@@ -12,6 +12,7 @@ import java.util.List;
  * @param joined its allocated tasks and spares; empty for a pending gang
  * @param mayUseReservation whether it may use the backfill reservation
  * @param avoided nodes on which it has failed
+ * @param domainsMax the most innermost domains on which it starts, or 0 for any number
  */
 public record PendingGang(
         String jobUid,
@@ -20,10 +21,23 @@ public record PendingGang(
         List<JobSpec> variants,
         List<Joined> joined,
         boolean mayUseReservation,
-        AvoidedNodes avoided) {
+        AvoidedNodes avoided,
+        int domainsMax) {
     public PendingGang {
         variants = List.copyOf(variants);
         joined = List.copyOf(joined);
+    }
+
+    /** Creates a gang that starts on any number of domains. */
+    public PendingGang(
+            String jobUid,
+            long generation,
+            int attempt,
+            List<JobSpec> variants,
+            List<Joined> joined,
+            boolean mayUseReservation,
+            AvoidedNodes avoided) {
+        this(jobUid, generation, attempt, variants, joined, mayUseReservation, avoided, 0);
     }
 
     /** Creates a gang that avoids no node. */
@@ -44,12 +58,17 @@ public record PendingGang(
 
     /** Returns a copy with other alternatives. */
     public PendingGang withVariants(List<JobSpec> others) {
-        return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation, avoided);
+        return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation, avoided, domainsMax);
     }
 
     /** Returns a copy that avoids these nodes instead. */
     public PendingGang avoiding(AvoidedNodes nodes) {
-        return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, nodes);
+        return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, nodes, domainsMax);
+    }
+
+    /** Returns a copy with another limit on its domains. */
+    public PendingGang withDomainsMax(int domains) {
+        return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, avoided, domains);
     }
 
     /** Returns how many tasks and spares the gang asks for. */

@@ -34,6 +34,8 @@ final class SchedulingView {
                         "Minimum limit:",
                         spec.getMinTimeLimitMillis() == 0 ? "" : Ages.length(spec.getMinTimeLimitMillis()))
                 .pair("Run time:", runTime(job, ages))
+                .pair("Domain wait:", spec.hasDomainWaitMillis() ? Ages.length(spec.getDomainWaitMillis()) : "")
+                .pair("Max domains:", spec.getMaxDomains() == 0 ? "" : Integer.toString(spec.getMaxDomains()))
                 .pair("Not before:", moment(spec.getNotBeforeMillis()))
                 .pair("Deadline:", moment(spec.getDeadlineMillis()))
                 .pair(

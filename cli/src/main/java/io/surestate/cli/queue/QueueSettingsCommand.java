@@ -15,6 +15,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Times;
 import io.surestate.command.input.Truth;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputOption;
@@ -22,6 +23,7 @@ import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Option;
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
         description =
-                "Show or set the starvation limit of the queue, the settings of fair share, strict Slurm mode and limits on external schedulers.",
+                "Show or set the starvation limit of the queue, the wait for one domain, the settings of fair share, strict Slurm mode and limits on external schedulers.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -44,6 +46,13 @@ public final class QueueSettingsCommand extends ClusterCommand {
             paramLabel = "DURATION",
             description = "Past usage counts half after this time; 1s to 365d. A new cluster has 24h.")
     private Optional<String> halfLife = Optional.empty();
+
+    @Option(
+            names = "--domain-wait",
+            paramLabel = "DURATION",
+            description =
+                    "How long a gang waits for one domain if neither it nor its classes say; 0s to 365d. A new cluster has 0s.")
+    private Optional<String> domainWait = Optional.empty();
 
     @Option(
             names = "--user-fair-share",
@@ -92,6 +101,9 @@ public final class QueueSettingsCommand extends ClusterCommand {
     protected int execute(Session session) {
 
         slurmEdition.ifPresent(edition -> checkEdition(session, edition));
+        if (domainWait.isPresent()) {
+            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.DOMAIN_WAIT, "for --domain-wait");
+        }
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -100,12 +112,14 @@ public final class QueueSettingsCommand extends ClusterCommand {
             throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
                     + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel.isPresent() || slurmEdition.isPresent()) {
+        if (Stream.of(starvationLimit, halfLife, domainWait, needsLevel, slurmEdition)
+                .anyMatch(Optional::isPresent)) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
             userFairShare.map(Truth.TRUE::equals).ifPresent(changed::setUserFairShare);
             strictSlurm.map(Truth.TRUE::equals).ifPresent(changed::setStrictSlurm);
             slurmEdition.ifPresent(changed::setSlurmEdition);
+            domainWait.ifPresent(text -> changed.setDomainWaitMillis(Times.domainWaitMillis("--domain-wait", text)));
             limitExternalSchedulers.map(Truth.TRUE::equals).ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
@@ -123,6 +137,11 @@ public final class QueueSettingsCommand extends ClusterCommand {
                         () -> new Table()
                                 .row("Starvation limit:", Ages.length(settings.getStarvationLimitMillis()))
                                 .row("Half-life:", Ages.length(settings.getHalfLifeMillis()))
+                                .pair(
+                                        "Domain wait:",
+                                        settings.getDomainWaitMillis() == 0
+                                                ? ""
+                                                : Ages.length(settings.getDomainWaitMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
                                 .pair(

@@ -2,6 +2,7 @@ package io.surestate.cli.resource;
 
 import io.surestate.api.AttestationPolicies;
 import io.surestate.api.NodePools;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ConfigResource;
@@ -101,6 +102,12 @@ public final class ResourceApply extends ClusterCommand {
         }
         if (resources.stream().anyMatch(resource -> resource.getQueuesettings().hasSlurmEdition())) {
             ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SLURM_EDITIONS, "for slurmEdition");
+        }
+        if (resources.stream()
+                .anyMatch(resource -> resource.getQueuesettings().getDomainWaitMillis() != 0
+                        || resource.getJobclass().hasDomainWaitMillis()
+                        || DomainWaits.isStated(resource.getService().getTemplate()))) {
+            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.DOMAIN_WAIT, "for domainWait");
         }
         int level = FeatureLevels.SNP_LAUNCH_RULES;
         if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -191,5 +192,14 @@ class ReasonCodesTest {
 
         assertThat(run("sinfo -h -o %T|%E")).isEqualTo(expected);
         assertThat(run("sinfo -hR -o %N")).isEqualTo(listed);
+    }
+
+    @Test
+    void aJobThatWaitsForADomainShowsItsSwitches() {
+        GetJobResponse.Builder reply = job(JobPhase.JOB_PHASE_PENDING);
+        reply.getJobBuilder().getSpecBuilder().setMaxDomains(2);
+        cluster.jobs.add(reply.build());
+        assertThat(run("squeue -h -j 31 -O ReqSwitch:2,Wait4Switch")).isEqualTo("2 300");
+        assertThat(run("scontrol show job 31")).contains("Switches=2@00:05:00");
     }
 }

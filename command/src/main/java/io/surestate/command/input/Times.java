@@ -1,6 +1,7 @@
 package io.surestate.command.input;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.limits.StallLimits;
 import io.surestate.manifest.Quantity;
 import java.time.DateTimeException;
@@ -85,6 +86,11 @@ public final class Times {
 
     public static long stallMillis(String option, String text) {
         return within(option, text, text, StallLimits.TIMEOUT_MILLIS_MIN, StallLimits.TIMEOUT_MILLIS_MAX);
+    }
+
+    /** Parses how long a gang waits for one domain. */
+    public static long domainWaitMillis(String option, String text) {
+        return within(option, text.equals("0") ? "0s" : text, text, 0, SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX);
     }
 
     private static long within(String option, String duration, String given, long least, long most) {

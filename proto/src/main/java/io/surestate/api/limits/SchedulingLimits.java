@@ -17,6 +17,14 @@ public interface SchedulingLimits {
 
     long QUEUE_SETTING_MILLIS_MAX = 365 * 86_400_000L;
 
+    long DOMAIN_WAIT_MILLIS_MAX = 365 * 86_400_000L;
+
+    /** A job that states only {@code maxDomains} waits this long, which is Slurm's default for {@code max_switch_wait}. */
+    long DOMAIN_WAIT_MILLIS_DEFAULT = 300_000;
+
+    /** A job's {@code maxDomains} is at most this. */
+    int DOMAINS_PER_JOB_MAX = 10_000;
+
     int ACCELERATOR_MODELS_MAX = 64;
 
     int PRECISIONS_PER_MODEL_MAX = 16;

@@ -86,6 +86,7 @@ public final class Autoscaler {
         ExpectedNodes expected = new ExpectedNodes(state);
         PoolPower power = new PoolPower(state, pools, expected);
         GrowthPass pass = new GrowthPass(queue, pools, scheduler, expected, power);
+        pass.unplaced().forEach(job -> wakeAt(pass.domainWait(job).endMillis()));
         Set<String> needed = needed(queue, pools, pass, results, power);
         Map<String, Integer> ahead = ForecastSizes.of(state, pools, forecast);
         List<PoolDemand> demands = new ArrayList<>();

@@ -24,6 +24,8 @@ import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.usage.FewestDomains;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.jobclass.ClassRules;
@@ -55,7 +57,8 @@ final class GrowthPass {
     private record Restrictions(List<Window> closed, Set<String> excluded, boolean backfill) {}
 
     /** Jobs with equal requests fail to fit for the same reason. */
-    private record Request(String tenant, JobSpec needs, Restrictions restrictions, List<String> hungPaths) {}
+    private record Request(
+            String tenant, JobSpec needs, Restrictions restrictions, List<String> hungPaths, int domains) {}
 
     private final QueueSnapshot queue;
     private final ClusterState state;
@@ -67,6 +70,7 @@ final class GrowthPass {
     private final TenantUsage quota;
     private final ReservationCalendar calendar;
     private final long bootMillis;
+    private final FewestDomains fewestDomains = new FewestDomains();
     private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<Request, Optional<DomainAccount.Shortage>> failed = new LinkedHashMap<>();
 
@@ -208,7 +212,8 @@ final class GrowthPass {
                 job.getTenant(),
                 JobFacts.needs(job.getSpec()),
                 restrictions,
-                hungPaths.filterFor(job).paths());
+                hungPaths.filterFor(job).paths(),
+                domainWait(job).domains());
         Optional<GangPlacement> found = failed.containsKey(request) ? Optional.empty() : search(job, restrictions);
         if (found.isEmpty()) {
             failed.computeIfAbsent(
@@ -253,8 +258,12 @@ final class GrowthPass {
                         head.filter(other -> same.backfill()).map(other -> other.filterFor(job)))));
     }
 
+    DomainWait domainWait(Job job) {
+        return DomainWait.of(state, job, queue.clusterMillis());
+    }
+
     private PendingGang gang(Job job) {
-        return new PendingGang(
+        PendingGang gang = new PendingGang(
                 job.getUid(),
                 1,
                 1,
@@ -264,6 +273,8 @@ final class GrowthPass {
                 AvoidedNodes.NONE
                         .withOversized(JobGrant.of(state, job).oversized())
                         .withHung(hungPaths.filterFor(job)));
+        DomainWait wait = domainWait(job);
+        return wait.isActive() ? fewestDomains.in(state, state.revision()).limit(gang, wait.domains()) : gang;
     }
 
     private Optional<GangPlacement> search(Job job, Restrictions restrictions) {

@@ -210,6 +210,12 @@ public final class ClusterQueue {
             }
         }
         delayed.takeDue(now).forEach(this::reload);
+        List<String> relaxed = pending.endDomainWaits(now);
+        changed |= !relaxed.isEmpty();
+        if (head.filter(reserved -> relaxed.contains(reserved.job().getUid())).isPresent()) {
+            // Other nodes may now give it an earlier start.
+            tracker.released();
+        }
     }
 
     /** Takes the latest version of a job that is new, changed or finished. */
@@ -298,7 +304,13 @@ public final class ClusterQueue {
         long timed = Math.min(Math.min(wakeAt, preallocator.dueAt()), Math.min(calendarChangeAt, refreshAt));
         long offset = tracker.state().meta().getWallOffsetMillis();
         return Math.min(
-                Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()), nextPreemptionMillis());
+                Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
+                Math.min(nextPreemptionMillis(), nextDomainWaitEndMillis()));
+    }
+
+    /** Returns when the next job stops waiting for few domains, or {@link Long#MAX_VALUE}. */
+    public long nextDomainWaitEndMillis() {
+        return pending.nextDomainWaitEndMillis();
     }
 
     /** Returns when a preemption that had to wait for its turn is tried, or {@link Long#MAX_VALUE}. */

@@ -47,11 +47,24 @@ final class PlacementFailures {
      * @param closed the windows that the job would overlap with its full time limit
      */
     RequestClass.Failure explain(PendingJobs.Entry entry, NodeScope scope, List<Window> closed, boolean behindHead) {
-        Optional<DomainAccount.Shortage> shortage = scheduler.shortage(entry.gang(tracker), scope);
+        int domainsMax = entry.gang(tracker).domainsMax();
+        PendingGang gang = entry.gangOnAnyDomains(tracker);
+        if (domainsMax > 0
+                && !scheduler
+                        .probe(gang.smallest(), tracker.imex().narrow(tracker.state(), entry.job(), scope))
+                        .isEmpty()) {
+            return new RequestClass.Failure(
+                    "it would fit now on more domains",
+                    WaitReasons.of(WaitCode.WAIT_CODE_DOMAIN_WAIT),
+                    Optional.empty(),
+                    behindHead,
+                    domainsMax);
+        }
+        Optional<DomainAccount.Shortage> shortage = scheduler.shortage(gang, scope);
         String reason = reason(entry, scope, closed, shortage);
         WaitReason code =
                 lacksOnlyChannel(entry, scope).orElseGet(() -> waits.classify(entry, closed, behindHead, shortage));
-        return new RequestClass.Failure(reason, code, Optional.empty(), behindHead);
+        return new RequestClass.Failure(reason, code, Optional.empty(), behindHead, domainsMax);
     }
 
     private Optional<WaitReason> lacksOnlyChannel(PendingJobs.Entry entry, NodeScope scope) {
@@ -68,7 +81,7 @@ final class PlacementFailures {
 
     private String reason(
             PendingJobs.Entry entry, NodeScope scope, List<Window> closed, Optional<DomainAccount.Shortage> shortage) {
-        PendingGang gang = entry.gang(tracker);
+        PendingGang gang = entry.gangOnAnyDomains(tracker);
         if (gang.variants().isEmpty()) {
             return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
         }

@@ -49,8 +49,15 @@ public final class WaitExplainer {
     /** Returns why a job did not fit when its request was last tried, or empty if it is not queued or was not tried yet. */
     public Optional<String> reason(String uid) {
         return pending.named(uid)
-                .flatMap(entry -> failure(entry).map(failure -> describe(entry.job(), failure)))
+                .flatMap(entry ->
+                        failure(entry).map(failure -> domainWait(entry, failure) + describe(entry.job(), failure)))
                 .or(() -> Optional.ofNullable(conflicts.get(uid)));
+    }
+
+    private static String domainWait(PendingJobs.Entry entry, RequestClass.Failure failure) {
+        return failure.domainsMax() > 0 && entry.domainWait().isActive()
+                ? entry.domainWait().describe(failure.domainsMax()) + "; "
+                : "";
     }
 
     private String describe(Job job, RequestClass.Failure failure) {

@@ -12,6 +12,7 @@ import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.StartBasis;
+import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
@@ -21,6 +22,7 @@ import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
@@ -214,6 +216,7 @@ public final class Explainer {
             return;
         }
         explanation.setReason(trials.queue().waits().reason(job.getUid()).orElse("jobs ahead of it"));
+        boolean waitsForDomain = trials.queue().waits().waitReason(job).getCode() == WaitCode.WAIT_CODE_DOMAIN_WAIT;
         Optional<TenantUsage.Violation> violation = trials.queue().waits().violation(job.getUid());
         violation.ifPresent(exceeded -> explanation.addConstraints(ConstraintEffect.newBuilder()
                 .setConstraint(exceeded.limit().isPresent() ? "classLimit" : "quota")
@@ -241,6 +244,8 @@ public final class Explainer {
             explanation.setBindingConstraint(ConstraintEffects.QUARANTINE);
         } else if (violation.isPresent()) {
             explanation.setBindingConstraint("quota");
+        } else if (waitsForDomain) {
+            explanation.setBindingConstraint(Relaxation.DOMAIN_WAIT);
         } else if (amount.isPresent()) {
             explanation.setBindingConstraint(amount.get().getConstraint());
         } else {
@@ -300,7 +305,10 @@ public final class Explainer {
                 .filter(window -> window.end() == start.time())
                 .map(window -> "the end of " + window.describe());
         Stream<String> jobs = start.after().stream().map(end -> describe(end));
-        Stream.of(windows, jobs, otherwise(start, effects))
+        Stream<String> domainWait = Stream.of(DomainWait.of(snapshot.state(), job, snapshot.clusterMillis()))
+                .filter(wait -> wait.endTimestamp() == start.time())
+                .map(wait -> "the end of its domainWait");
+        Stream.of(domainWait, windows, jobs, otherwise(start, effects))
                 .flatMap(part -> part)
                 .distinct()
                 .limit(AWAITED_MAX)

@@ -3,6 +3,7 @@ package io.surestate.scheduler.estimate;
 import io.surestate.api.GroupSize;
 import io.surestate.api.Quotas;
 import io.surestate.api.Words;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -15,6 +16,7 @@ import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,8 @@ import java.util.function.ObjLongConsumer;
  */
 record Relaxation(
         String constraint, int steps, IntFunction<Job> job, IntFunction<String> text, IntToDoubleFunction size) {
+    static final String DOMAIN_WAIT = "domainWait";
+
     private static final int GROUPS_MAX = 4;
     /** Dropping a constraint counts like halving an amount. */
     private static final double DROPPED = 0.5;
@@ -55,6 +59,11 @@ record Relaxation(
         }
         if (!spec.getTopology().equals(Topology.getDefaultInstance())) {
             all.add(single("topology", with(job, JobSpec.Builder::clearTopology), "drop the job's topology", DROPPED));
+        }
+        if (DomainWaits.millis(spec, JobClassLookup.all(state), state.meta().getQueueSettings()) > 0) {
+            // The job keeps all that it requests, so no change is smaller.
+            all.add(single(
+                    DOMAIN_WAIT, with(job, changed -> changed.setDomainWaitMillis(0)), "set domainWait to 0s", 0));
         }
         long stated =
                 spec.getTimeLimitMillis() == 0 ? LIMIT_MINUTES_MAX + 1 : up(spec.getTimeLimitMillis(), MINUTE_MILLIS);

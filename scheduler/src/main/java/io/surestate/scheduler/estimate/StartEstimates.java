@@ -165,7 +165,7 @@ public final class StartEstimates {
                         + 2
                                 * (snapshot.state().policy().reservations().size()
                                         + snapshot.preallocated().size());
-        long timer = repeating ? Long.MAX_VALUE : queue.nextPlanMillis();
+        long timer = repeating ? queue.nextDomainWaitEndMillis() : queue.nextPlanMillis();
         long nextEnd = ends.isEmpty() ? Long.MAX_VALUE : ends.element().time() - offset;
         complete = timer == Long.MAX_VALUE && nextEnd == Long.MAX_VALUE;
         if (complete) {

@@ -231,7 +231,7 @@ public final class ReplayDriver {
     private long nextStepMillis() {
         long timer = Math.min(
                 Math.min(queue.nextCalendarChangeMillis(), queue.nextPreemptionMillis()),
-                cluster.timeMillis() + TICK_MILLIS);
+                Math.min(queue.nextDomainWaitEndMillis(), cluster.timeMillis() + TICK_MILLIS));
         long end = ends.isEmpty() ? Long.MAX_VALUE : ends.first().millis();
         long action = actions.isEmpty() ? Long.MAX_VALUE : actions.element().millis();
         return Math.min(Math.min(end, action), hooks.wakeMillis(waiting() > 0 ? timer : Long.MAX_VALUE));

@@ -199,7 +199,11 @@ public final class LedgerTrace {
         JobSpec.Builder spec = JobSpec.newBuilder()
                 .setType(given.getType())
                 .setPriority(given.getPriority())
+                .setMaxDomains(given.getMaxDomains())
                 .setRetry(given.getRetry());
+        if (given.hasDomainWaitMillis()) {
+            spec.setDomainWaitMillis(given.getDomainWaitMillis());
+        }
         if (given.hasTopology()) {
             spec.setTopology(given.getTopology());
         }

@@ -7,6 +7,7 @@ import io.surestate.api.NodeAccounts;
 import io.surestate.api.Purges;
 import io.surestate.api.Roles;
 import io.surestate.api.Text;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigurationGrpc;
@@ -16,6 +17,7 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobFilter;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
@@ -212,6 +214,11 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                         meta().getCountablesList().stream(),
                         hardware().values().stream().flatMap(node -> node.getCountablesList().stream()))
                 .anyMatch(consumable -> consumable.getName().equals(name));
+    }
+
+    /** Returns for how long a job waits for its {@code --switches}, or 0 if it has none. */
+    public long switchWaitMillis(JobSpec spec) {
+        return spec.getMaxDomains() == 0 ? 0 : DomainWaits.millis(spec, classes(), meta().getQueueSettings());
     }
 
     private ClusterMeta meta() {

@@ -285,6 +285,7 @@ public final class SbatchJob {
         options.get(JobOption.NICE, (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
                 .ifPresent(spec::setPriority);
         WaitOptions.applyTo(spec, options, cluster, submitter);
+        Switches.applyTo(spec, options, cluster, submitter);
         options.get(JobOption.SIGNAL, WarningSignal::parse).ifPresent(signal -> {
             if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
                 spec.setTimeLimitSignal(signal.forSupervisor());

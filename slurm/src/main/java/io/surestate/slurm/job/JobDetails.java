@@ -80,9 +80,17 @@ public final class JobDetails {
         return Stream.of(
                         before.map(keys -> columns.pairs(keys, row)),
                         perNode ? nodeLines(row) : Stream.<String>empty(),
-                        after.map(keys -> columns.pairs(keys, row)))
+                        after.map(keys -> columns.pairs(keys, row)),
+                        switches(row))
                 .flatMap(part -> part)
                 .toList();
+    }
+
+    private static Stream<String> switches(JobRecord row) {
+        return Stream.of(row.job().getSpec())
+                .filter(spec -> spec.getMaxDomains() > 0)
+                .map(spec -> "Switches=" + spec.getMaxDomains() + "@"
+                        + SlurmText.duration(row.cluster().switchWaitMillis(spec)));
     }
 
     private String memoryKeys(JobRecord row) {

@@ -40,6 +40,11 @@ public final class RequestColumns {
                         .map(ids -> Long.toString(ids.uid()))
                         .orElseGet(row::user));
         columns.add("n ReqNodes", "REQ_NODES", row -> HostRanges.of(requestedNodes(row)));
+        columns.add("ReqSwitch", "REQ_SWITCH", row -> row.job().getSpec().getMaxDomains());
+        columns.add(
+                "Wait4Switch",
+                "WAIT4SWITCH",
+                row -> row.cluster().switchWaitMillis(row.job().getSpec()) / 1_000);
         columns.add("MaxNodes", "MAX_NODES", JobRecord::nodeCount);
         columns.add("MaxCPUs", "MAX_CPUS", row -> row.requested().cpus());
         columns.add("Requeue", "REQUEUE", row -> setting(row, "requeue").orElse("1"));

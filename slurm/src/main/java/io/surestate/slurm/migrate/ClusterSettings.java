@@ -81,6 +81,7 @@ final class ClusterSettings {
         }
         Stream.of("preemptmode", "enforcepartlimits", "accountingstorageenforce")
                 .forEach(key -> conf.setting(key).take(key));
+        reportSchedulerParameters(conf.setting("schedulerparameters"));
         reportDefaults(conf);
         for (Entry line : conf.settings()) {
             line.rest().stream()
@@ -93,6 +94,22 @@ final class ClusterSettings {
                 conf.entry(source.name(), "cluster").report("file", other.getKey(), other.getValue());
             }
         }));
+    }
+
+    /** Slurm's {@code max_switch_wait} does not become the cluster's {@code domainWait}, which would make every gang wait. */
+    private static void reportSchedulerParameters(Entry entry) {
+        String key = "schedulerparameters";
+        if (!entry.peek(key).contains("max_switch_wait=")) {
+            return;
+        }
+        for (String word : entry.takeList(key)) {
+            entry.report(
+                    key,
+                    word,
+                    word.startsWith("max_switch_wait=")
+                            ? "A job waits for the time in its --switches, or else for 5 minutes. Export SBATCH_WAIT4SWITCH for another default; see use/placement.md."
+                            : Advice.ofCluster(key));
+        }
     }
 
     /** Lists what differs from Slurm although no line says so. */

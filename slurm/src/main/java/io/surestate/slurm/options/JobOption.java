@@ -75,6 +75,9 @@ public final class JobOption {
             TABLE.optional("exclusive").variable(COMMAND, NEW_JOB).inHelp(SBATCH);
     public static final Option OVERSUBSCRIBE = TABLE.flag("oversubscribe", "share", "s");
     public static final Option SEGMENT = TABLE.value("segment").variable("SEGMENT_SIZE", COMMAND, SRUN_ONLY);
+    public static final Option SWITCHES =
+            TABLE.value("switches").variable("REQ_SWITCH", COMMAND, NEW_JOB).components(COMMON_IN_JOB);
+    public static final Option SWITCH_WAIT = TABLE.internal("switch-wait").variable("WAIT4SWITCH", COMMAND, NEW_JOB);
     public static final Option USE_MIN_NODES = TABLE.flag("use-min-nodes").variable(COMMAND, NEW_JOB);
 
     // These options decide when a job runs.
@@ -321,8 +324,6 @@ public final class JobOption {
             TABLE.value("power").abbreviated("po").variable(COMMAND, NEW_JOB).ignored();
     public static final Option PROFILE =
             TABLE.value("profile").variable(COMMAND, NEW_JOB).ignored();
-    public static final Option SWITCHES =
-            TABLE.value("switches").variable("REQ_SWITCH", COMMAND, NEW_JOB).ignored();
     public static final Option RESERVATION =
             TABLE.value("reservation").variable(COMMAND, NEW_JOB).ignored();
     public static final Option SPREAD_JOB = TABLE.flag("spread-job", "spread")

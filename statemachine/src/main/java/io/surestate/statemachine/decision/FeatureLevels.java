@@ -230,6 +230,9 @@ public final class FeatureLevels {
     /** Tasks record the checkpoint steps that they keep, and a job can roll back to one. */
     public static final int ROLLBACKS = 12;
 
+    /** A job, a class or the cluster can make gangs wait for one domain, and a gang records when it became eligible. */
+    public static final int DOMAIN_WAIT = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

@@ -1,6 +1,8 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.Dependency;
+import io.surestate.api.GroupSize;
+import io.surestate.api.JobGates;
 import io.surestate.api.Terminations;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.EndCode;
@@ -8,6 +10,7 @@ import io.surestate.api.v1.EndedRun;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobEventKind;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.Termination;
@@ -126,10 +129,24 @@ public final class JobEdit {
 
     /** Writes the job to the transaction. */
     public Job commit() {
+        if (txn.hasLevel(FeatureLevels.DOMAIN_WAIT) && GroupSize.places(job.getSpec()) > 1) {
+            recordEligibility();
+        }
         Job done = job.setRevision(txn.index()).build();
         WebhookDeliveries.store(txn, done);
         txn.add(new Change.JobPut(done));
         return done;
+    }
+
+    /** A nominated job keeps its time, so that it does not wait anew if the nomination is withdrawn. */
+    private void recordEligibility() {
+        if (JobGates.isSchedulable(job.build())) {
+            if (status().getEligibleClusterMillis() == 0) {
+                status().setEligibleClusterMillis(txn.timeMillis());
+            }
+        } else if (status().getPhase() != JobPhase.JOB_PHASE_NOMINATED) {
+            status().clearEligibleClusterMillis();
+        }
     }
 
     private static boolean isRequested(JobEventKind kind) {

@@ -8,6 +8,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.limits.JobClassLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClassLimits;
@@ -34,6 +35,7 @@ final class JobClassAdmission {
         each("allowQos", given.getAllowQosList(), JobClassAdmission::className);
         each("preemptedBy", given.getPreemptedByList(), JobClassAdmission::className);
         timeLimits(given);
+        require(DomainWaits.problem(given.getDomainWaitMillis()));
         require(Ranges.problem("defaultMemoryPerCpu", given.getDefaultMemoryPerCpuBytes(), 0, 1L << 50));
         require(Ranges.problem(
                 "priority",

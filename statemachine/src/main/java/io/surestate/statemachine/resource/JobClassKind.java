@@ -33,6 +33,9 @@ public final class JobClassKind extends ResourceKind<JobClass> {
 
     @Override
     public int levelOf(JobClass jobClass) {
+        if (jobClass.hasDomainWaitMillis()) {
+            return FeatureLevels.DOMAIN_WAIT;
+        }
         return jobClass.getExclusive() ? FeatureLevels.CLASS_CHOICES : level();
     }
 

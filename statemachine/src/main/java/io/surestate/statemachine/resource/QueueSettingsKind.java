@@ -1,6 +1,7 @@
 package io.surestate.statemachine.resource;
 
 import io.surestate.api.Ranges;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
@@ -14,7 +15,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The starvation limit, the settings of fair share, strict Slurm mode and limits on external schedulers. Deleting the object restores their defaults, but keeps the edition of strict mode. */
+/** Stores the settings of the queue. Deleting the object restores their defaults, but keeps the edition of strict mode. */
 public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> {
     private static final QueueSettings DEFAULTS = QueueSettings.newBuilder()
             .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -42,11 +43,15 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         if (requested.hasSlurmEdition()) {
             require(SlurmEditions.problem("slurmEdition", requested.getSlurmEdition()));
         }
+        require(DomainWaits.problem(requested.getDomainWaitMillis()));
         return object(row(requested));
     }
 
     @Override
     public int levelOf(ClusterQueueSettings settings) {
+        if (settings.getDomainWaitMillis() != 0) {
+            return FeatureLevels.DOMAIN_WAIT;
+        }
         if (settings.hasSlurmEdition()) {
             return FeatureLevels.SLURM_EDITIONS;
         }
@@ -95,6 +100,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         if (object.getStrictSlurm()) {
             row.setStrictSlurm(true);
         }
+        if (object.getDomainWaitMillis() != 0) {
+            row.setDomainWaitMillis(object.getDomainWaitMillis());
+        }
         if (object.hasSlurmEdition()) {
             row.setSlurmEdition(object.getSlurmEdition());
         }
@@ -112,6 +120,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         if (row.getStrictSlurm()) {
             object.setStrictSlurm(true);
+        }
+        if (row.getDomainWaitMillis() != 0) {
+            object.setDomainWaitMillis(row.getDomainWaitMillis());
         }
         if (row.hasSlurmEdition()) {
             object.setSlurmEdition(row.getSlurmEdition());

@@ -35,5 +35,7 @@ public enum SimFeature {
     /** Jobs are admitted to classes with fixed limits, name several partitions, and take whole nodes. */
     CLASS_LIMITS,
     /** Some jobs forbid a second start, others roll back to earlier checkpoints, and the exits of tasks outlast a reboot. */
-    RERUNS
+    RERUNS,
+    /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes. */
+    DOMAIN_WAITS
 }

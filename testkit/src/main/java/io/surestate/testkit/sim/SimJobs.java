@@ -84,6 +84,12 @@ final class SimJobs {
         return changed.build();
     }
 
+    static Job waitingForDomain(Job job) {
+        return job.toBuilder()
+                .setSpec(job.getSpec().toBuilder().setDomainWaitMillis(5_000))
+                .build();
+    }
+
     private static Resources.Builder resources(Random random, boolean device) {
         Resources.Builder resources = Resources.newBuilder()
                 .setCpuMillicores(250L * (1 + random.nextInt(6)))

@@ -64,6 +64,7 @@ final class SimWorkload {
         job = settings.has(SimFeature.JOB_CLASSES) ? SimClasses.classed(job, random) : job;
         job = world.budgets().varied(job);
         job = settings.has(SimFeature.RERUNS) ? SimReruns.varied(job, random) : job;
+        job = settings.has(SimFeature.DOMAIN_WAITS) ? SimJobs.waitingForDomain(job) : job;
         return licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(job) : job;
     }
 

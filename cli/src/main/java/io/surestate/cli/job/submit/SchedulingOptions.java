@@ -66,6 +66,13 @@ public final class SchedulingOptions {
             description = "Let the time limit be lowered to this, to meet the deadline or to start earlier.")
     private Optional<String> minTime = Optional.empty();
 
+    @Option(
+            names = "--domain-wait",
+            paramLabel = "DURATION",
+            description =
+                    "Wait this long for one domain, such as a rack, before spanning more; 0s to 365d. Default: that of the class or the cluster.")
+    private Optional<String> domainWait = Optional.empty();
+
     @Option(names = "--deadline", paramLabel = "TIME", description = "Fail the job if it cannot finish by this time.")
     private Optional<String> deadline = Optional.empty();
 
@@ -180,6 +187,7 @@ public final class SchedulingOptions {
         deadline.ifPresent(text -> spec.setDeadlineMillis(Times.futureMillis("--deadline", text, submitter.now())));
         array.ifPresent(text -> spec.setArray(Values.array("--array", text)));
         type.ifPresent(text -> spec.setType(Values.jobType("--type", text)).clearClassification());
+        domainWait.ifPresent(text -> spec.setDomainWaitMillis(Times.domainWaitMillis("--domain-wait", text)));
         hold.ifPresent(spec::setHeld);
         noRequeue.ifPresent(spec::setNoRequeue);
         trusted.ifPresent(spec::setTrusted);

@@ -104,14 +104,14 @@ public final class BackfillPlanner {
 
     /** Returns whether the job would fit if all registered nodes were empty and ready. */
     public boolean probeEmptyCluster(PendingJobs.Entry job) {
-        return empty.probe(job.gang(tracker).smallest().ignoringHungPaths());
+        return empty.probe(job.gangOnAnyDomains(tracker).smallest().ignoringHungPaths());
     }
 
     /** Returns whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
     public boolean probeSchedulableNodes(PendingJobs.Entry job) {
         ClusterState state = tracker.state();
         return empty.probe(
-                job.gang(tracker).smallest(),
+                job.gangOnAnyDomains(tracker).smallest(),
                 NodeScope.ALL.filter(
                         name -> state.node(name).filter(NodeEntry::schedulable).isPresent()));
     }
@@ -125,8 +125,8 @@ public final class BackfillPlanner {
         }
         if (requests.usableCheckedAtInventory != tracker.inventoryChangeCount()) {
             requests.usableCheckedAtInventory = tracker.inventoryChangeCount();
-            requests.fitsUsable =
-                    !usable.probe(job.gang(tracker).smallest(), NodeScope.ALL).isEmpty();
+            requests.fitsUsable = !usable.probe(job.gangOnAnyDomains(tracker).smallest(), NodeScope.ALL)
+                    .isEmpty();
         }
         return requests.fitsUsable;
     }
@@ -144,7 +144,7 @@ public final class BackfillPlanner {
         Set<String> others = nodes(
                 openEnded,
                 PlacementViews.emptied(state, state.consumables().capacity()),
-                job.gang(tracker)
+                job.gangOnAnyDomains(tracker)
                         .smallest()
                         .avoiding(new AvoidedNodes(
                                 suspects,

@@ -15,13 +15,16 @@ import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
@@ -32,12 +35,25 @@ public final class PendingJobs {
      * @param alternative says that the job is given as it would be in a further partition
      */
     public record Entry(
-            long id, Job job, RequestClass requests, LimitedRequest limited, boolean alternative, boolean hasImages) {
+            long id,
+            Job job,
+            RequestClass requests,
+            LimitedRequest limited,
+            boolean alternative,
+            boolean hasImages,
+            DomainWait domainWait) {
         public QuotaAccounts accounts() {
             return limited.key.accounts();
         }
 
+        /** Returns the gang as it may start now. */
         public PendingGang gang(UsageTracker tracker) {
+            PendingGang gang = gangOnAnyDomains(tracker);
+            return domainWait.isActive() ? tracker.fewestDomains().limit(gang, domainWait.domains()) : gang;
+        }
+
+        /** Returns the gang as it may start once its wait for few domains is over. */
+        public PendingGang gangOnAnyDomains(UsageTracker tracker) {
             return new PendingGang(
                     job.getUid(),
                     job.getGeneration(),
@@ -61,6 +77,9 @@ public final class PendingJobs {
     private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
     private final Map<LimitedRequest.Key, LimitedRequest> byAccounts = new LinkedHashMap<>();
     private final Map<JobSpec, JobSpec> recentNeeds = new LinkedHashMap<>();
+    private final TreeSet<Entry> byDomainWait = new TreeSet<>(
+            Comparator.comparingLong((Entry entry) -> entry.domainWait().endMillis())
+                    .thenComparingLong(Entry::id));
     private long nextId;
     private long classesCreated;
     private boolean groups = true;
@@ -119,6 +138,7 @@ public final class PendingJobs {
     /** Counts the job in its classes before its older version leaves them, so that they keep what they have cached. */
     private Entry entry(long id, Job job, long clusterMillis, boolean alternative) {
         ClassRules rules = tracker.rules();
+        DomainWait domainWait = DomainWait.of(tracker.state(), job, clusterMillis);
         RequestClass requests = classes.computeIfAbsent(
                 new RequestClass.Key(
                         job.getTenant(),
@@ -127,7 +147,8 @@ public final class PendingJobs {
                         rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
                                 ? job.getSpec().getQos()
                                 : "",
-                        tracker.hungPaths().neededBy(job)),
+                        tracker.hungPaths().neededBy(job),
+                        domainWait.domains()),
                 key -> new RequestClass(key, classesCreated++));
         requests.add(JobFacts.shortestLimit(job), alternative);
         LimitedRequest limited =
@@ -140,7 +161,8 @@ public final class PendingJobs {
                 limited,
                 alternative,
                 job.getSpec().getGroupsList().stream()
-                        .anyMatch(group -> !group.getImage().isEmpty()));
+                        .anyMatch(group -> !group.getImage().isEmpty()),
+                domainWait);
     }
 
     /** Returns one instance for equal needs, since caches compare them in each search, and messages are slow to compare. */
@@ -153,6 +175,9 @@ public final class PendingJobs {
 
     private void enqueue(Entry entry) {
         byId.put(entry.id(), entry);
+        if (entry.domainWait().isActive()) {
+            byDomainWait.add(entry);
+        }
         QueuedJob queued = JobFacts.queued(
                         entry.id(), entry.job(), entry.requests().request(tracker))
                 .in(entry.accounts().share(), tracker.rules().priority(entry.job()));
@@ -164,9 +189,10 @@ public final class PendingJobs {
         }
     }
 
-    /** Brings the queue to this state. A change of the job classes, of fair share or of the hung paths puts jobs into other classes. */
+    /** Brings the queue to this state. A change of the job classes, of the settings or of the hung paths puts jobs into other classes. */
     public void follow(ClusterState state, long clusterMillis) {
-        boolean sameRules = tracker.rules().holdIn(state);
+        boolean sameRules = tracker.rules().holdIn(state)
+                && DomainWait.haveSameSettings(tracker.state().meta(), state.meta());
         Set<String> hungBefore = tracker.hungPaths().paths();
         tracker.follow(state, clusterMillis + state.meta().getWallOffsetMillis());
         HungPaths hung = tracker.hungPaths();
@@ -179,6 +205,24 @@ public final class PendingJobs {
                     .toList()
                     .forEach(entry -> put(entry.job(), clusterMillis));
         }
+    }
+
+    /** Returns the cluster time at which the next wait for few domains ends, or {@link Long#MAX_VALUE}. */
+    public long nextDomainWaitEndMillis() {
+        return byDomainWait.isEmpty()
+                ? Long.MAX_VALUE
+                : byDomainWait.first().domainWait().endMillis();
+    }
+
+    /** Moves the jobs whose wait for few domains is over to other classes, and returns their uids. */
+    public List<String> endDomainWaits(long clusterMillis) {
+        List<String> ended = new ArrayList<>();
+        while (!byDomainWait.isEmpty() && nextDomainWaitEndMillis() <= clusterMillis) {
+            String uid = byDomainWait.first().job().getUid();
+            put(named(uid).orElseThrow().job(), clusterMillis);
+            ended.add(uid);
+        }
+        return ended;
     }
 
     /** Removes a job, and returns whether it was queued. */
@@ -194,6 +238,7 @@ public final class PendingJobs {
 
     private void dequeue(Entry entry) {
         byId.remove(entry.id());
+        byDomainWait.remove(entry);
         queue.remove(entry.id());
         entry.requests().remove(JobFacts.shortestLimit(entry.job()), entry.alternative());
         if (--entry.limited().jobs == 0) {

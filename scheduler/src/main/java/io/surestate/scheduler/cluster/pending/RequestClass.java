@@ -36,16 +36,27 @@ public final class RequestClass {
      * @param suspects nodes that they wait to avoid
      * @param qos theirs if classes preempt each other or if they take whole nodes, and otherwise empty
      * @param hungPaths the paths that they need and that hang on some node
+     * @param domains the number of domains that they wait for, or 0
      */
-    public record Key(String tenant, JobSpec needs, Set<String> suspects, String qos, List<String> hungPaths) {}
+    public record Key(
+            String tenant, JobSpec needs, Set<String> suspects, String qos, List<String> hungPaths, int domains) {}
 
     /**
      * Why a search failed.
      *
      * @param behindHead whether the backfill reservation was excluded
+     * @param domainsMax the limit on the gang's domains, or 0
      */
     public record Failure(
-            String reason, WaitReason code, Optional<TenantUsage.Violation> violation, boolean behindHead) {}
+            String reason,
+            WaitReason code,
+            Optional<TenantUsage.Violation> violation,
+            boolean behindHead,
+            int domainsMax) {
+        public Failure(String reason, WaitReason code, Optional<TenantUsage.Violation> violation, boolean behindHead) {
+            this(reason, code, violation, behindHead, 0);
+        }
+    }
 
     public final Key key;
     /** Classes are numbered as they are created. */

@@ -42,6 +42,7 @@ public final class UsageTracker {
     private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
     private final Set<String> changedTenants = new TreeSet<>();
     private final CompletingJobs completing = new CompletingJobs();
+    private final FewestDomains fewestDomains = new FewestDomains();
     private ClusterState state = ClusterState.empty();
     private QuotaMeter meter = new QuotaMeter(List.of());
     private TenantUsage usage = new TenantUsage(new TenantTree(List.of()));
@@ -138,6 +139,10 @@ public final class UsageTracker {
             hungPaths = new HungPaths(state());
         }
         return hungPaths;
+    }
+
+    public FewestDomains fewestDomains() {
+        return fewestDomains.in(state, inventoryChangeCount);
     }
 
     public ImexShortage imex() {

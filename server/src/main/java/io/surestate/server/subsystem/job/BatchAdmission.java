@@ -8,8 +8,10 @@ import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.TimeLimits;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobArray;
@@ -52,6 +54,10 @@ final class BatchAdmission {
                     spec.getStopGraceMillis(),
                     JobLimits.STOP_GRACE_MILLIS_MIN,
                     JobLimits.STOP_GRACE_MILLIS_MAX);
+        }
+        Problems.require(DomainWaits.problem(spec.getDomainWaitMillis()));
+        if (spec.getMaxDomains() != 0) {
+            Problems.range("maxDomains", spec.getMaxDomains(), 1, SchedulingLimits.DOMAINS_PER_JOB_MAX);
         }
         instant("notBefore", spec.getNotBeforeMillis());
         instant("deadline", spec.getDeadlineMillis());

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.queue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
+import io.surestate.api.field.DomainWaits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.AutoSizes;
@@ -64,6 +65,7 @@ final class PolicyAdmission {
     static QueueSettings settings(QueueSettings requested) {
         setting("starvationLimit", requested.getStarvationLimitMillis());
         setting("halfLife", requested.getHalfLifeMillis());
+        Problems.require(DomainWaits.problem(requested.getDomainWaitMillis()));
         if (requested.hasSlurmEdition()) {
             Problems.range("slurmEdition", requested.getSlurmEdition(), SlurmEditions.FIRST, SlurmEditions.NEWEST);
         }

@@ -237,6 +237,9 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     }
 
     private static int levelFor(QueueSettings changed) {
+        if (changed.hasDomainWaitMillis()) {
+            return FeatureLevels.DOMAIN_WAIT;
+        }
         if (changed.hasSlurmEdition()) {
             return FeatureLevels.SLURM_EDITIONS;
         }

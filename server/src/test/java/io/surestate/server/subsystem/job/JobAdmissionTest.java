@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.Countable;
@@ -429,5 +430,17 @@ class JobAdmissionTest {
             spec.getCheckpointBuilder().setIntervalMillis(1_000).setRollBackAfter(after);
             spec.getRetryBuilder().setMaxAttempts(attempts);
         });
+    }
+
+    @Test
+    void boundsTheWaitForDomains() {
+        admit(spec(spec -> spec.setDomainWaitMillis(0).setMaxDomains(SchedulingLimits.DOMAINS_PER_JOB_MAX)));
+        for (long millis : List.of(-1L, SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX + 1)) {
+            expectRefused(
+                    spec(spec -> spec.setDomainWaitMillis(millis)),
+                    ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                    "domainWait");
+        }
+        expectRefused(spec(spec -> spec.setMaxDomains(-1)), ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "maxDomains");
     }
 }

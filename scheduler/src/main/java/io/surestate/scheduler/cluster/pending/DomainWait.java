@@ -1,0 +1,76 @@
+package io.surestate.scheduler.cluster.pending;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.JobTypes;
+import io.surestate.api.field.DomainWaits;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.rule.Rule;
+import io.surestate.scheduler.rule.Rules;
+import io.surestate.scheduler.rule.Weights;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.query.JobClassLookup;
+import java.time.Instant;
+
+/**
+ * A queued job's wait for few domains. It follows from the replicated state, so a new leader finds the same.
+ *
+ * @param domains how many innermost domains the job accepts, unless it needs more; 0 if it does not wait
+ * @param endMillis the cluster time from which it accepts any number
+ * @param endTimestamp the same time for display
+ */
+public record DomainWait(int domains, long endMillis, long endTimestamp) {
+    private static final DomainWait NONE = new DomainWait(0, Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** Returns the wait of a job at this cluster time. */
+    public static DomainWait of(ClusterState state, Job job, long clusterMillis) {
+        JobSpec spec = job.getSpec();
+        ClusterMeta meta = state.meta();
+        if (spec.getGroupsCount() == 1 && GroupSize.target(spec.getGroups(0)) == 1) {
+            return NONE;
+        }
+        long millis = DomainWaits.millis(spec, JobClassLookup.all(state), meta.getQueueSettings());
+        if (millis == 0 || (!DomainWaits.isStated(spec) && isApart(meta, job))) {
+            return NONE;
+        }
+        long end = eligibleMillis(meta, job) + millis;
+        return end <= clusterMillis
+                ? NONE
+                : new DomainWait(Math.max(1, spec.getMaxDomains()), end, end + meta.getWallOffsetMillis());
+    }
+
+    /** A draft has no recorded time, nor has a job that was queued below feature level 12. */
+    private static long eligibleMillis(ClusterMeta meta, Job job) {
+        long recorded = job.getStatus().getEligibleClusterMillis();
+        return Math.max(
+                recorded != 0 ? recorded : job.getCreatedMillis() - meta.getWallOffsetMillis(),
+                job.getStatus().getNotBeforeMillis());
+    }
+
+    private static boolean isApart(ClusterMeta meta, Job job) {
+        Weights weights = Rules.of(meta.getRulesList()).of(JobTypes.effective(job.getSpec()));
+        return (weights.counts(Rule.APART) && !weights.counts(Rule.NEAR) && !job.hasReplicaOf())
+                || job.getSpec().getGroupsList().stream()
+                        .map(group -> group.getTopology().getSpread())
+                        .anyMatch(level -> !level.isEmpty() && !level.equals(Fabric.NODE));
+    }
+
+    /** Returns whether both have the same settings as far as they decide waits. */
+    static boolean haveSameSettings(ClusterMeta one, ClusterMeta other) {
+        return one.getQueueSettings().getDomainWaitMillis()
+                        == other.getQueueSettings().getDomainWaitMillis()
+                && one.getRulesList().equals(other.getRulesList());
+    }
+
+    public boolean isActive() {
+        return domains > 0;
+    }
+
+    /** Describes the wait of a job that is limited to so many domains. */
+    public String describe(int domainsMax) {
+        return "it waits for " + (domainsMax == 1 ? "one domain" : "at most " + domainsMax + " domains") + " until "
+                + Instant.ofEpochSecond(endTimestamp / 1_000);
+    }
+}

@@ -1,0 +1,50 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.command.CliException;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Times;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.SlurmOptions;
+import java.util.Optional;
+
+/**
+ * Translates {@code --switches=COUNT[@TIME]} to a wait for that many domains. Released versions accept any value, so a malformed one
+ * causes only a warning.
+ */
+final class Switches {
+    private Switches() {}
+
+    static void applyTo(
+            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        String text = options.get(JobOption.SWITCHES).orElse("");
+        if (text.isEmpty()) {
+            return;
+        }
+        Optional<Integer> missing = MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.MAX_DOMAINS_FIELD_NUMBER);
+        if (missing.isPresent()) {
+            submitter.warn("--switches is ignored below feature level " + missing.get());
+            return;
+        }
+        try {
+            String[] parts = text.split("@", 2);
+            int count = Values.count("--switches", parts[0], 0);
+            String time = parts.length > 1
+                    ? parts[1]
+                    : options.get(JobOption.SWITCH_WAIT).orElse("");
+            if (count > 0 && !time.isEmpty()) {
+                spec.setDomainWaitMillis(millis(time));
+            }
+            spec.setMaxDomains(Math.min(count, SchedulingLimits.DOMAINS_PER_JOB_MAX));
+        } catch (CliException malformed) {
+            submitter.warn("ignored: " + malformed.getMessage());
+        }
+    }
+
+    private static long millis(String time) {
+        long millis = Times.isUnlimited(time) ? Long.MAX_VALUE : Times.limitMillis("--switches", time);
+        return Math.min(millis, SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX);
+    }
+}
