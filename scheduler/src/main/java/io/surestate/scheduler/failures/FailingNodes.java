@@ -36,12 +36,9 @@ public final class FailingNodes {
 
     /** An empty user stands for all users, and a size class of 0 for all sizes. */
     private record Group(String user, int sizeClass) {
-        /** Returns the groups of an attempt, the widest first. */
-        static List<Group> of(Attempt attempt) {
-            return List.of(
-                    new Group("", attempt.sizeClass()),
-                    new Group(attempt.user(), 0),
-                    new Group(attempt.user(), attempt.sizeClass()));
+        /** Returns the groups to which the attempts of this user and size belong, the widest first. */
+        List<Group> withWider() {
+            return List.of(new Group("", sizeClass), new Group(user, 0), this);
         }
     }
 
@@ -60,8 +57,8 @@ public final class FailingNodes {
             attempt.nodes()
                     .forEach(node -> byNode.computeIfAbsent(node, first -> new ArrayList<>())
                             .add(attempt));
-            count(all, attempt, 1);
         }
+        add(all, byGroup(attempts), 1);
     }
 
     /** Returns the nodes, the strongest evidence first. The attempts are the newest first. */
@@ -69,9 +66,18 @@ public final class FailingNodes {
         return new FailingNodes(attempts).find();
     }
 
-    private static void count(Map<Group, Count> counts, Attempt attempt, int sign) {
-        Group.of(attempt)
-                .forEach(group -> counts.merge(group, new Count(sign, attempt.failed() ? sign : 0), Count::plus));
+    private static Map<Group, Count> byGroup(List<Attempt> attempts) {
+        Map<Group, Count> counts = new LinkedHashMap<>();
+        attempts.forEach(attempt -> counts.merge(
+                new Group(attempt.user(), attempt.sizeClass()), new Count(1, attempt.failed() ? 1 : 0), Count::plus));
+        return counts;
+    }
+
+    private static void add(Map<Group, Count> sums, Map<Group, Count> counts, int sign) {
+        counts.forEach((narrowest, count) -> narrowest
+                .withWider()
+                .forEach(group ->
+                        sums.merge(group, new Count(sign * count.attempts(), sign * count.failures()), Count::plus)));
     }
 
     private List<FailingNode> find() {
@@ -91,7 +97,7 @@ public final class FailingNodes {
             }
             FailingNode worst = ranked.get(0).node();
             found.add(worst);
-            attemptsOn(worst.getNode()).forEach(attempt -> count(all, attempt, -1));
+            add(all, byGroup(attemptsOn(worst.getNode())), -1);
             named.add(worst.getNode());
             candidates =
                     ranked.stream().map(evidence -> evidence.node().getNode()).toList();
@@ -108,20 +114,24 @@ public final class FailingNodes {
     private Evidence evidence(String node) {
         List<Attempt> attempts = attemptsOn(node);
         Map<Group, Count> own = new LinkedHashMap<>();
-        attempts.forEach(attempt -> count(own, attempt, 1));
+        Map<Group, Count> alike = byGroup(attempts);
+        add(own, alike, 1);
         Map<String, double[]> logRatios = new TreeMap<>();
         double expected = 0;
-        for (Attempt attempt : attempts) {
-            Group size = new Group("", attempt.sizeClass());
+        for (Map.Entry<Group, Count> entry : alike.entrySet()) {
+            Group group = entry.getKey();
+            Count count = entry.getValue();
+            Group size = new Group("", group.sizeClass());
             // An attempt says nothing if no other of its size ran elsewhere.
             if (all.getOrDefault(size, Count.NONE).equals(own.get(size))) {
                 continue;
             }
-            double rate = rateElsewhere(attempt, own);
-            expected += rate;
-            double[] ofUser = logRatios.computeIfAbsent(attempt.user(), first -> new double[FACTORS.length]);
+            double rate = rateElsewhere(group, own);
+            expected += count.attempts() * rate;
+            double[] ofUser = logRatios.computeIfAbsent(group.user(), first -> new double[FACTORS.length]);
             for (int i = 0; i < FACTORS.length; i++) {
-                ofUser[i] += Math.log((attempt.failed() ? FACTORS[i] : 1) / (1 - rate + rate * FACTORS[i]));
+                ofUser[i] += count.failures() * Math.log(FACTORS[i])
+                        - count.attempts() * Math.log(1 - rate + rate * FACTORS[i]);
             }
         }
         List<Attempt> failed = attempts.stream().filter(Attempt::failed).toList();
@@ -142,9 +152,9 @@ public final class FailingNodes {
                         .build());
     }
 
-    private double rateElsewhere(Attempt attempt, Map<Group, Count> own) {
+    private double rateElsewhere(Group narrowest, Map<Group, Count> own) {
         double rate = 0.5;
-        for (Group group : Group.of(attempt)) {
+        for (Group group : narrowest.withWider()) {
             Count everywhere = all.getOrDefault(group, Count.NONE);
             Count here = own.getOrDefault(group, Count.NONE);
             double narrower = (everywhere.failures() - here.failures() + PRIOR_ATTEMPTS * rate)
