@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 
@@ -13,5 +14,10 @@ public final class JobTypes {
         return classified == JobType.JOB_TYPE_UNSPECIFIED || classified == JobType.UNRECOGNIZED
                 ? spec.getType()
                 : classified;
+    }
+
+    /** Returns whether the job runs until it is stopped. A replica does, whatever type its template states. */
+    public static boolean isService(Job job) {
+        return job.hasReplicaOf() || job.getSpec().getType() == JobType.JOB_TYPE_SERVICE;
     }
 }

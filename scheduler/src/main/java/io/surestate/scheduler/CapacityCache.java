@@ -267,11 +267,7 @@ final class CapacityCache {
         return capacity.node(node);
     }
 
-    /** Counts the innermost domains of these tasks. */
-    int domainsOf(List<TaskPlacement> tasks) {
-        return (int) tasks.stream()
-                .map(task -> offer(row(task.place().node()).name()).domains())
-                .distinct()
-                .count();
+    int span(GangRequest gang, List<TaskPlacement> tasks) {
+        return search.orElseThrow().span(gang, tasks);
     }
 }

@@ -32,6 +32,7 @@ public final class DefaultScheduler implements Scheduler {
     private final CapacityCache rows;
     private final RecentRequests recent = new RecentRequests();
     private List<TaskPlacement> lastTasks = List.of();
+    private int lastDomains;
     private ClusterConsumables consumablesBeforeLast = ClusterConsumables.NONE;
 
     /**
@@ -115,10 +116,8 @@ public final class DefaultScheduler implements Scheduler {
         consumablesBeforeLast = rows.consumables();
         lastTasks = List.of();
         for (JobSpec variant : gang.variants()) {
-            lastTasks = gang.joined().isEmpty() ? start(variant, scope) : grow(gang, variant, scope);
-            if (gang.domainsMax() > 0 && lastDomains() > gang.domainsMax()) {
-                undo();
-            }
+            lastTasks = gang.joined().isEmpty() ? start(variant, gang.domainsMax(), scope) : grow(gang, variant, scope);
+
             if (!lastTasks.isEmpty()) {
                 return Optional.of(variant);
             }
@@ -126,9 +125,9 @@ public final class DefaultScheduler implements Scheduler {
         return Optional.empty();
     }
 
-    /** Counts the innermost domains of the last {@link #take}. */
+    /** Counts the innermost domains of the gang that was last started or probed, or returns 0 if its tasks need not be close. */
     public int lastDomains() {
-        return rows.domainsOf(lastTasks);
+        return lastDomains;
     }
 
     /** Undoes the last {@link #take}. */
@@ -172,14 +171,35 @@ public final class DefaultScheduler implements Scheduler {
         return recent.of(variant, rows.consumables());
     }
 
-    private List<TaskPlacement> start(JobSpec variant, NodeScope scope) {
-        for (GangRequest request : requests(variant)) {
-            List<TaskPlacement> tasks = rows.place(request, scope);
+    private List<TaskPlacement> start(JobSpec variant, int domainsMax, NodeScope scope) {
+        List<GangRequest> requests = requests(variant);
+        for (int at = 0; at < requests.size(); at++) {
+            GangRequest request =
+                    domainsMax == 0 ? requests.get(at) : requests.get(at).near(domainsMax);
+            List<TaskPlacement> tasks = start(request, scope);
+            if (lastDomains > 1
+                    && at + 1 < requests.size()
+                    && !requests.get(at + 1).greedy()) {
+                // The next request gives up NUMA alignment, which is worth no further domain.
+                rows.undo(tasks, consumablesBeforeLast);
+                List<TaskPlacement> closer = start(requests.get(at + 1).near(lastDomains - 1), scope);
+                if (closer.size() >= tasks.size()) {
+                    return closer;
+                }
+                rows.undo(closer, consumablesBeforeLast);
+                tasks = start(request, scope);
+            }
             if (!tasks.isEmpty()) {
                 return tasks;
             }
         }
         return List.of();
+    }
+
+    private List<TaskPlacement> start(GangRequest request, NodeScope scope) {
+        List<TaskPlacement> tasks = rows.place(request, scope);
+        lastDomains = tasks.isEmpty() ? 0 : rows.span(request, tasks);
+        return tasks;
     }
 
     private List<TaskPlacement> grow(PendingGang gang, JobSpec variant, NodeScope scope) {

@@ -15,6 +15,7 @@ import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Weights;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -25,33 +26,32 @@ final class GangRequests {
     /**
      * Returns the requests of a pending gang, from the most preferred down to its minimum.
      *
-     * <p>The search is greedy, so a preference can make it miss a placement: a group that is spread may leave no node
-     * whole for the next. A gang therefore also tries the rules that it would have had without its classification.
+     * <p>Groups are placed one after another, so a preference can make the search miss a placement: a group that is spread
+     * or split evenly may leave no domain whole for the next. A gang of several groups therefore also tries the greedy
+     * search, with the rules of its type and with those that it would have had without its classification.
      */
     static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights, Weights fallback) {
-        List<GangRequest> preferred = starts(spec, consumables, weights);
-        if (weights.equals(fallback) || isOneTask(spec)) {
-            return preferred;
+        List<GangRequest> requests =
+                new ArrayList<>(starts(spec, consumables, weights, arrangement(spec, weights, fallback), false));
+        if (spec.getGroupsCount() > 1) {
+            Stream.of(weights, fallback)
+                    .distinct()
+                    .forEach(rules -> requests.addAll(starts(spec, consumables, rules, arrangement(rules), true)));
         }
-        return Stream.concat(preferred.stream(), starts(spec, consumables, fallback).stream())
-                .toList();
+        return requests;
     }
 
-    private static boolean isOneTask(JobSpec spec) {
-        return spec.getGroupsCount() == 1
-                && spec.getGroups(0).getCount() == 1
-                && spec.getGroups(0).getSpares() == 0;
-    }
-
-    private static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights) {
+    private static List<GangRequest> starts(
+            JobSpec spec, ClusterConsumables consumables, Weights weights, Arrangement arrangement, boolean greedy) {
         boolean aligns = weights.counts(Rule.NUMA)
                 && spec.getGroupsList().stream()
                         .allMatch(group -> group.getResources().getCpuMillicores() > 0
                                 && NodeFilters.of(group).stream().allMatch(filter -> filter.extent() == Extent.REQUEST))
                 && !aligned(spec).equals(spec);
-        return aligns
-                ? List.of(start(aligned(spec), consumables, weights), start(spec, consumables, weights))
-                : List.of(start(spec, consumables, weights));
+        return (aligns ? Stream.of(aligned(spec), spec) : Stream.of(spec))
+                .map(one ->
+                        new GangRequest(groups(one, consumables, weights), one.getTopology(), arrangement, 0, greedy))
+                .toList();
     }
 
     /** Returns the spec with the requirement that each task has its cores and devices in one NUMA node. */
@@ -62,8 +62,8 @@ final class GangRequests {
         return aligned.build();
     }
 
-    private static GangRequest start(JobSpec spec, ClusterConsumables consumables, Weights weights) {
-        List<GroupRequest> groups = spec.getGroupsList().stream()
+    private static List<GroupRequest> groups(JobSpec spec, ClusterConsumables consumables, Weights weights) {
+        return spec.getGroupsList().stream()
                 .map(group -> new GroupRequest(
                         group.getName(),
                         shape(group, consumables, weights),
@@ -72,12 +72,21 @@ final class GangRequests {
                         group.getSpares(),
                         group.getTopology()))
                 .toList();
-        return new GangRequest(groups, spec.getTopology(), arrangement(weights));
     }
 
     static Shape shape(TaskGroup group, ClusterConsumables consumables, Weights weights) {
         return Shape.of(group.getResources(), NodeFilters.of(group), consumables)
                 .withPressureWeights(weights);
+    }
+
+    /** A gang with devices is close together, unless the rules of the type that it states, or an operator, say otherwise. One that names a number of domains always is. */
+    private static Arrangement arrangement(JobSpec spec, Weights weights, Weights stated) {
+        boolean hasDevices = spec.getGroupsList().stream()
+                .anyMatch(group -> group.getAllDevices() || group.getResources().getDevicesCount() > 0);
+        boolean apart = weights.counts(Rule.APART) && stated.counts(Rule.APART);
+        return spec.getMaxDomains() > 0 || (hasDevices && weights.nearWithDevices() && !apart)
+                ? Arrangement.NEAR
+                : arrangement(weights);
     }
 
     private static Arrangement arrangement(Weights weights) {

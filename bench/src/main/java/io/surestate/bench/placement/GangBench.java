@@ -38,13 +38,14 @@ import org.openjdk.jmh.annotations.Warmup;
 import picocli.CommandLine.Command;
 
 /**
- * Measures the placement of a gang of 128 eight-device tasks in one supernode. Nodes have 8 devices, supernodes 144
- * nodes; 70% of devices are in use, with some supernodes nearly empty and most nearly full. Times the search, device
- * and core selection and allocation, but not the release. Between gangs, a task of another shape starts or ends.
+ * Measures the placement of a gang of 128 eight-device tasks, in one supernode of 144 nodes or in racks of 18. Nodes
+ * have 8 devices, of which 60% are in use: a quarter of the domains is nearly empty, and the rest nearly full. It times
+ * the search, the selection of devices and cores and the allocation, but not the release. Between gangs, a task of
+ * another shape starts or ends.
  */
 @Command(
         description =
-                "Measure the time to place one gang of 128 whole nodes in one supernode, on 1,000 to 50,000 nodes.")
+                "Measure the time to place one gang of 128 whole nodes in one supernode or in racks of 18, on 1,000 to 50,000 nodes.")
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -55,6 +56,7 @@ import picocli.CommandLine.Command;
 @Measurement(iterations = 5, time = 3)
 public class GangBench {
     private static final int NODES_PER_SUPERNODE = 144;
+    private static final int NODES_PER_RACK = 18;
     private static final int GANG = 128;
     private static final int DEVICES = 8;
     private static final int CORES = 128;
@@ -62,12 +64,17 @@ public class GangBench {
             64_000, 1L << 30, List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, List.of(), DEVICES, 1_000)));
     private static final Shape ONE =
             new Shape(4_000, 1L << 30, List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, List.of(), 1, 1_000)));
-    private static final Topology ONE_SUPERNODE =
-            Topology.newBuilder().setPack("supernode").setRequired(true).build();
-    private static final GangRequest ASK = new GangRequest(
-            List.of(new GroupRequest("w", WHOLE_NODE, GANG, ONE_SUPERNODE)),
-            Topology.getDefaultInstance(),
-            Arrangement.NEAR);
+
+    /** These are the constraints of the gang. Only the first needs supernodes that hold it whole. */
+    public enum Form {
+        REQUIRED,
+        PLAIN,
+        PER_NODE,
+        SLICED
+    }
+
+    @Param
+    private Form form = Form.REQUIRED;
 
     @Param({"1000", "10000", "50000"})
     private int nodes;
@@ -78,21 +85,21 @@ public class GangBench {
     private GangSearch search = new GangSearch(capacity, placer, Fabric.of(List.of()));
     private List<TaskPlacement> placed = List.of();
 
-    /** Fills supernodes unevenly, to 70% overall. */
+    /** Fills supernodes unevenly, to 60% overall. */
     @Setup
     public void fill() {
         SplittableRandom random = new SplittableRandom(3);
         List<NodeRow> rows = new ArrayList<>();
         List<List<Domain>> paths = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
-            int supernode = node / NODES_PER_SUPERNODE;
-            int percentUsed = supernode % 8 == 0 ? 2 : 80;
+            int supernode = node / (form == Form.REQUIRED ? NODES_PER_SUPERNODE : NODES_PER_RACK);
+            int percentUsed = supernode % 4 == 0 ? 2 : 80;
             NodeRowBuilder row =
                     NodeRow.builder(String.format(Locale.ROOT, "n%06d", node)).memory(1L << 40);
             for (int core = 0; core < CORES; core++) {
                 row.core(core, 1_000, core / 64);
             }
-            boolean empty = supernode % 8 == 0 && random.nextInt(100) >= 6;
+            boolean empty = supernode % 4 == 0 && random.nextInt(100) >= 6;
             for (int device = 0; device < DEVICES; device++) {
                 boolean used = !empty && random.nextInt(100) < percentUsed;
                 row.device(device, DeviceKind.DEVICE_KIND_GPU, "B200", used ? 0 : 1_000);
@@ -128,7 +135,17 @@ public class GangBench {
     /** Returns the placements to prevent dead-code elimination; fails if there are none. */
     @Benchmark
     public List<TaskPlacement> gang() {
-        if (search.place(ASK) instanceof GangResult.Placed found) {
+        Topology.Builder topology = switch (form) {
+            case REQUIRED -> Topology.newBuilder().setPack("supernode").setRequired(true);
+            case PLAIN -> Topology.newBuilder();
+            case PER_NODE -> Topology.newBuilder().setSpread(Fabric.NODE);
+            case SLICED -> Topology.newBuilder().setSliceTasks(16).setSliceLevel("supernode");
+        };
+        GangRequest request = new GangRequest(
+                List.of(new GroupRequest("w", WHOLE_NODE, GANG, topology.build())),
+                Topology.getDefaultInstance(),
+                Arrangement.NEAR);
+        if (search.place(request) instanceof GangResult.Placed found) {
             placed = found.tasks();
             return placed;
         }

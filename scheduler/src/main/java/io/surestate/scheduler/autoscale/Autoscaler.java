@@ -81,7 +81,7 @@ public final class Autoscaler {
         ClusterState state = queue.state();
         Set<String> resultNodes =
                 results.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
-        List<PoolView> pools = PoolView.of(state, resultNodes);
+        List<PoolView> pools = pools(queue, resultNodes);
         followIdle(state, pools);
         ExpectedNodes expected = new ExpectedNodes(state);
         PoolPower power = new PoolPower(state, pools, expected);
@@ -113,6 +113,23 @@ public final class Autoscaler {
             }
         }
         return new Decision(commands, new NodeWaits(queue, demands).of(pass), next);
+    }
+
+    /** Where a maximum allows only some members, they are those that the queue would choose among all. */
+    private List<PoolView> pools(QueueSnapshot queue, Set<String> resultNodes) {
+        ClusterState state = queue.state();
+        List<PoolView> pools = PoolView.of(state, resultNodes);
+        if (queue.selected().isEmpty() || pools.stream().noneMatch(PoolView::mustChooseDomains)) {
+            return pools;
+        }
+        List<PoolView> whole = pools.stream().map(PoolView::withoutMaximum).toList();
+        ExpectedNodes expected = new ExpectedNodes(state);
+        Set<String> preferred = new LinkedHashSet<>(resultNodes);
+        new GrowthPass(queue, whole, scheduler, expected, new PoolPower(state, whole, expected))
+                .placed()
+                .values()
+                .forEach(preferred::addAll);
+        return PoolView.of(state, preferred);
     }
 
     /**

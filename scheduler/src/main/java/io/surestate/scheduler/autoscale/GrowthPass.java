@@ -267,7 +267,7 @@ final class GrowthPass {
                 job.getUid(),
                 1,
                 1,
-                state.accelerators().alternatives(job.getSpec()),
+                state.accelerators().alternatives(JobFacts.toPlace(job)),
                 List.of(),
                 true,
                 AvoidedNodes.NONE

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A pool with a provider, as one cluster state shows it.
@@ -33,7 +34,7 @@ record PoolView(
     /**
      * Returns the pools, cheapest first.
      *
-     * @param preferred nodes that are started first if the maximum does not allow all
+     * @param preferred nodes that are started first, in their order, if the maximum does not allow all
      */
     static List<PoolView> of(ClusterState state, Set<String> preferred) {
         return PoolMembers.elastic(state).stream()
@@ -51,17 +52,35 @@ record PoolView(
                     .add(entry);
             bootMillis = Math.max(bootMillis, member.getBootMillis());
         }
+        Map<String, Integer> ranks = new TreeMap<>();
+        preferred.forEach(name -> ranks.put(name, ranks.size()));
         List<NodeEntry> ordered = preferred.isEmpty()
                 ? members
                 : members.stream()
                         .sorted(Comparator.comparing(
-                                entry -> !preferred.contains(entry.node().getName())))
+                                entry -> ranks.getOrDefault(entry.node().getName(), ranks.size())))
                         .toList();
         return new PoolView(pool, members, PoolMembers.dormant(pool, ordered), byPhase, bootMillis);
     }
 
     String name() {
         return pool.getName();
+    }
+
+    /** Returns whether the maximum keeps members off, and the members lie in several domains. */
+    boolean mustChooseDomains() {
+        return pool.getMaximum() < members.size()
+                && members.stream()
+                                .map(entry -> entry.node().getSpec().getDomainsList())
+                                .distinct()
+                                .count()
+                        > 1;
+    }
+
+    PoolView withoutMaximum() {
+        return mustChooseDomains()
+                ? of(pool.toBuilder().setMaximum(members.size()).build(), members, Set.of())
+                : this;
     }
 
     /** Returns the members that are in this phase. */

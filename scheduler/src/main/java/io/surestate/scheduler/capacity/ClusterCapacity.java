@@ -7,6 +7,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * The rows of the schedulable nodes, indexed in the order of their names. It is kept across scheduling passes, and logs
@@ -158,6 +160,20 @@ public final class ClusterCapacity {
     /** Returns how many changes there have been, of any node or of the indices. */
     public long changeCount() {
         return changeCount;
+    }
+
+    /** Visits each node that has changed after this {@link #changeCount} once. The indices must be the same as then. */
+    public void forEachChanged(long since, IntConsumer visitor) {
+        if (!remembers(since)) {
+            IntStream.range(0, size()).filter(node -> lastChange(node) > since).forEach(visitor);
+            return;
+        }
+        for (long change = since; change < changeCount; change++) {
+            int node = changedNode(change);
+            if (node >= 0) {
+                visitor.accept(node);
+            }
+        }
     }
 
     /** Returns whether the change log still has every change after this {@link #changeCount}. */

@@ -2,6 +2,7 @@ package io.surestate.scheduler.capacity;
 
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.rule.Rule;
 import java.util.Arrays;
@@ -15,6 +16,9 @@ import java.util.stream.IntStream;
  * thread-safe.
  */
 public final class NodeRow {
+    /** A node with at least this penalty is used only if a job fits nowhere else. It exceeds that of all pressure rules together. */
+    public static final int LAST_RESORT = SchedulingLimits.RULE_WEIGHT_MAX * Rule.values().length;
+
     private final String name;
     private final NodeSpec spec;
     private final long epoch;

@@ -1,7 +1,10 @@
 package io.surestate.scheduler.capacity;
 
 import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -19,7 +22,10 @@ public final class NodeSet {
 
     /** Takes the indices in any order, and drops duplicates. */
     public static NodeSet of(int... nodes) {
-        return new NodeSet(Arrays.stream(nodes).sorted().distinct().toArray());
+        return new NodeSet(
+                nodes.length == 1
+                        ? nodes.clone()
+                        : Arrays.stream(nodes).sorted().distinct().toArray());
     }
 
     /** Returns the indices from {@code first} up to, but not including, {@code end}. */
@@ -55,5 +61,21 @@ public final class NodeSet {
             }
         }
         return new NodeSet(Arrays.copyOf(kept, count));
+    }
+
+    public NodeSet union(NodeSet other) {
+        return of(IntStream.concat(stream(), other.stream()).toArray());
+    }
+
+    /** Splits the set into the parts whose nodes have equal keys. */
+    public SortedMap<Integer, NodeSet> groupBy(IntUnaryOperator key) {
+        SortedMap<Integer, IntStream.Builder> members = new TreeMap<>();
+        for (int node : nodes) {
+            members.computeIfAbsent(key.applyAsInt(node), first -> IntStream.builder())
+                    .add(node);
+        }
+        SortedMap<Integer, NodeSet> parts = new TreeMap<>();
+        members.forEach((same, part) -> parts.put(same, new NodeSet(part.build().toArray())));
+        return parts;
     }
 }

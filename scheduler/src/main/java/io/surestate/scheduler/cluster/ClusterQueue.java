@@ -1,13 +1,13 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobGates;
+import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
-import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.DefaultScheduler;
@@ -485,7 +485,7 @@ public final class ClusterQueue {
     public static OptionalLong predict(RunHistory history, Job job) {
         long predicted =
                 history.predict(QueueOrder.AREA_LEARNED.prediction(), JobFacts.queued(0, job, Quantities.ZERO));
-        return predicted < QueuedJob.UNLIMITED && job.getSpec().getType() != JobType.JOB_TYPE_SERVICE
+        return predicted < QueuedJob.UNLIMITED && !JobTypes.isService(job)
                 ? OptionalLong.of(predicted)
                 : OptionalLong.empty();
     }

@@ -31,6 +31,7 @@ final class PassSearch {
     private final PassReservations reservations;
     private final PassRestrictions restrictions;
     private final ImageLocality imageLocality;
+    private final ReplicaSpread replicas;
     private final PlacementFailures failures;
     private final Map<PassRestrictions.Key, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<List<Object>, NodeScope> preferredScopes = new LinkedHashMap<>();
@@ -48,6 +49,7 @@ final class PassSearch {
         this.quota = quota;
         this.reservations = reservations;
         this.restrictions = restrictions;
+        this.replicas = new ReplicaSpread(tracker.state(), signals);
         this.imageLocality = new ImageLocality(tracker.state(), signals);
         this.failures = new PlacementFailures(tracker, parts.scheduler(), parts.waits());
     }
@@ -71,6 +73,7 @@ final class PassSearch {
             failed(entry, key, permitted, result.violation());
         } else {
             requests.placed(tracker.inventoryChangeCount());
+            replicas.placed(entry.job(), result.placement().get());
         }
         return result.placement();
     }
@@ -99,10 +102,24 @@ final class PassSearch {
         List<NodeScope> first = new ArrayList<>();
         if (requests.rigid && gang.avoided().disfavored().isEmpty()) {
             preferred(requests, key, scope).ifPresent(first::add);
+            first.addAll(replicas.preferred(entry.job(), scope));
             first.addAll(entry.hasImages() ? imageLocality.preferred(entry.job().getSpec(), scope) : List.of());
         }
         for (NodeScope nodes : first) {
             QuotaPlacer.Result tried = placer.place(gang, entry.accounts(), quota, nodes);
+            int domains = parts.scheduler().lastDomains();
+            if (tried.placement().isPresent()
+                    && domains > 1
+                    && ownWindows(requests).isEmpty()) {
+                // Only the tenant's own reservation is worth a further domain.
+                parts.scheduler().undo();
+                if (!parts.scheduler()
+                        .probe(gang.withDomainsMax(domains - 1), scope)
+                        .isEmpty()) {
+                    continue;
+                }
+                tried = placer.place(gang, entry.accounts(), quota, nodes);
+            }
             if (tried.placement().isPresent()) {
                 return tried;
             }
@@ -138,8 +155,7 @@ final class PassSearch {
      * find free nodes.
      */
     private Optional<NodeScope> preferred(RequestClass requests, PassRestrictions.Key key, NodeScope scope) {
-        List<Window> own = restrictions.activeWindows(
-                window -> window.admits(tracker.tree().path(requests.tenant())));
+        List<Window> own = ownWindows(requests);
         Set<String> lent = reservations
                 .head()
                 .filter(reservation -> !key.isBehindHead())
@@ -152,6 +168,10 @@ final class PassSearch {
                 List.of(scope, PassRestrictions.names(own), lent.size()),
                 same -> scope.filter(
                         node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
+    }
+
+    private List<Window> ownWindows(RequestClass requests) {
+        return restrictions.activeWindows(window -> window.admits(tracker.tree().path(requests.tenant())));
     }
 
     private void failed(

@@ -6,7 +6,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
-import io.surestate.scheduler.cluster.usage.Bisection;
+import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.Optional;

@@ -5,7 +5,6 @@ import io.surestate.scheduler.capacity.NodeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +18,9 @@ public final class Fabric {
     /** This level for {@code spread} needs no declaration, and has one domain for each node. */
     public static final String NODE = "node";
 
+    /** This level stands for the innermost domain of each node, whatever its level is called. */
+    public static final String LEAF = "";
+
     private final int nodes;
     private final List<String> levels;
     /** Holds the domains of each level, outermost first. */
@@ -30,6 +32,11 @@ public final class Fabric {
 
     private final List<FabricDomain> singleNodes;
 
+    /** Holds the innermost domains. The nodes without any domain count as one more. */
+    private final List<FabricDomain> leaves = new ArrayList<>();
+
+    private final int[] leafOf;
+
     private Fabric(List<List<Domain>> paths) {
         nodes = paths.size();
         levels = levels(paths);
@@ -39,11 +46,24 @@ public final class Fabric {
         for (String level : levels) {
             index(level, paths);
         }
-        Integer[] byPath = IntStream.range(0, nodes).boxed().toArray(Integer[]::new);
-        Arrays.sort(byPath, Comparator.comparing((Integer node) -> path(paths.get(node))));
+        Map<String, List<Integer>> byPath = new TreeMap<>();
+        for (int node = 0; node < nodes; node++) {
+            byPath.computeIfAbsent(path(paths.get(node)), unused -> new ArrayList<>())
+                    .add(node);
+        }
         rank = new int[nodes];
-        for (int i = 0; i < nodes; i++) {
-            rank[byPath[i]] = i;
+        leafOf = new int[nodes];
+        int next = 0;
+        for (Map.Entry<String, List<Integer>> leaf : byPath.entrySet()) {
+            for (int node : leaf.getValue()) {
+                rank[node] = next++;
+                leafOf[node] = leaves.size();
+            }
+            leaves.add(new FabricDomain(
+                    LEAF,
+                    leaf.getKey(),
+                    NodeSet.of(
+                            leaf.getValue().stream().mapToInt(Integer::intValue).toArray())));
         }
     }
 
@@ -113,6 +133,9 @@ public final class Fabric {
         if (has(level)) {
             return domains.get(levels.indexOf(level));
         }
+        if (level.equals(LEAF)) {
+            return Collections.unmodifiableList(leaves);
+        }
         return level.equals(NODE) ? singleNodes : List.of();
     }
 
@@ -125,15 +148,12 @@ public final class Fabric {
             return scope.stream().mapToObj(singleNodes::get).toList();
         }
         List<FabricDomain> all = domains(level);
-        return scope.stream()
-                .map(node -> domainOf(level, node))
-                .filter(at -> at >= 0)
-                .sorted()
-                .distinct()
-                .mapToObj(all::get)
-                .map(domain ->
-                        new FabricDomain(level, domain.path(), domain.nodes().filter(scope::contains)))
-                .toList();
+        List<FabricDomain> parts = new ArrayList<>();
+        scope.groupBy(node -> domainOf(level, node))
+                .tailMap(0)
+                .forEach((at, part) ->
+                        parts.add(new FabricDomain(level, all.get(at).path(), part)));
+        return parts;
     }
 
     /** Returns the position of the node's domain in {@link #domains(String)}, or -1 if it has none. */
@@ -141,7 +161,43 @@ public final class Fabric {
         if (has(level)) {
             return domainOf.get(levels.indexOf(level))[node];
         }
+        if (level.equals(LEAF)) {
+            return leafOf[node];
+        }
         return level.equals(NODE) ? node : -1;
+    }
+
+    /** Returns whether there are innermost domains to choose from. */
+    public boolean hasChoice() {
+        return leaves.size() > 1;
+    }
+
+    /** Returns whether the node declares any domain. */
+    public boolean isInDomain(int node) {
+        return !leaves.get(leafOf[node]).path().isEmpty();
+    }
+
+    /** Counts the innermost domains of these nodes. */
+    public int span(IntStream members) {
+        return (int) members.map(node -> leafOf[node]).distinct().count();
+    }
+
+    /** Returns all nodes of the domains of a level in which these nodes lie. */
+    public NodeSet around(String level, NodeSet members) {
+        return NodeSet.of(members.stream()
+                .map(node -> domainOf(level, node))
+                .filter(at -> at >= 0)
+                .distinct()
+                .flatMap(at -> domains(level).get(at).nodes().stream())
+                .toArray());
+    }
+
+    /** Returns the levels whose domains contain those of this one, outermost first. */
+    public List<String> above(String level) {
+        if (has(level)) {
+            return levels.subList(0, levels.indexOf(level));
+        }
+        return level.equals(LEAF) && !levels.isEmpty() ? levels.subList(0, levels.size() - 1) : levels;
     }
 
     /** Returns this level, followed by those outside it. */

@@ -2,53 +2,51 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.NodeSet;
-import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Enumerates the domains that a topology constraint allows, best first: innermost level, then tightest fit. */
-final class CandidateDomains {
-    /** The search tries at most this many candidates, since each one that fails was filled almost completely. */
+/** Enumerates the domains that {@code within} and {@code pack} allow: the innermost level first, in the chooser's order. */
+record CandidateDomains(SearchParts parts, NodeFiller group, int tasks, NodeSet own) {
+    /** The search tries at most this many candidates for {@code pack}, since each one that fails was filled almost completely. */
     private static final int CANDIDATES_MAX = 32;
 
-    private final Fabric fabric;
-    private final TaskCapacity count;
-
-    CandidateDomains(Fabric fabric, TaskCapacity count) {
-        this.fabric = fabric;
-        this.count = count;
-    }
-
-    List<NodeSet> of(Topology topology, NodeSet scope, long tasks) {
+    List<NodeSet> of(Topology topology, NodeSet scope) {
         List<NodeSet> outer =
-                topology.getWithin().isEmpty() ? List.of(scope) : fitting(topology.getWithin(), scope, tasks);
+                topology.getWithin().isEmpty() ? List.of(scope) : fitting(topology.getWithin(), List.of(scope));
         if (topology.getPack().isEmpty()) {
             return outer;
         }
         List<NodeSet> scopes = new ArrayList<>();
         for (String level : levels(topology)) {
-            outer.forEach(within -> scopes.addAll(fitting(level, within, tasks)));
+            if (scopes.size() < CANDIDATES_MAX) {
+                scopes.addAll(fitting(level, outer));
+            }
         }
-        if (!topology.getRequired()) {
-            scopes.addAll(outer);
-        }
-        return scopes.subList(0, Math.min(scopes.size(), CANDIDATES_MAX));
+        return Stream.concat(
+                        scopes.stream().limit(CANDIDATES_MAX), topology.getRequired() ? Stream.empty() : outer.stream())
+                .toList();
     }
 
     private List<String> levels(Topology topology) {
-        if (!fabric.has(topology.getPack())) {
+        if (!parts.fabric().has(topology.getPack())) {
             return List.of();
         }
-        return topology.getRequired() ? List.of(topology.getPack()) : fabric.outwards(topology.getPack());
+        return topology.getRequired()
+                ? List.of(topology.getPack())
+                : parts.fabric().outwards(topology.getPack());
     }
 
-    private List<NodeSet> fitting(String level, NodeSet scope, long tasks) {
-        return fabric.domains(level, scope).stream()
-                .map(FabricDomain::nodes)
-                .filter(nodes -> count.in(nodes) >= tasks)
-                .sorted(Comparator.comparingLong(count::in))
-                .toList();
+    private List<NodeSet> fitting(String level, List<NodeSet> scopes) {
+        return parts.chooser()
+                .holding(
+                        group,
+                        scopes.stream()
+                                .flatMap(scope -> parts.fabric().domains(level, scope).stream())
+                                .map(FabricDomain::nodes)
+                                .toList(),
+                        tasks,
+                        own);
     }
 }

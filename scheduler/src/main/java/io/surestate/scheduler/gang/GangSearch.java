@@ -1,14 +1,11 @@
 package io.surestate.scheduler.gang;
 
-import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.Placer;
-import io.surestate.scheduler.placer.ScoredPlacement;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,11 +20,13 @@ public final class GangSearch {
     private final Placer placer;
     private final Fabric fabric;
     private final NodeSet all;
+    private final SearchParts parts;
 
     public GangSearch(ClusterCapacity capacity, Placer placer, Fabric fabric) {
         this.capacity = capacity;
         this.placer = placer;
         this.fabric = fabric;
+        this.parts = new SearchParts(capacity, placer, fabric);
         this.all = NodeSet.range(0, capacity.size());
     }
 
@@ -119,78 +118,25 @@ public final class GangSearch {
         return lacking(gang, consumables).isEmpty() ? onNodes(gang, scope) : Optional.empty();
     }
 
+    /** Counts the innermost domains of a placed gang's tasks. Spares do not count, nor do groups that need not be close. */
+    public int span(GangRequest gang, List<TaskPlacement> tasks) {
+        return gang.span(fabric, tasks);
+    }
+
+    /** A gang is rather split than put on nodes that are a last resort or in no domain. */
     private Optional<List<TaskPlacement>> onNodes(GangRequest gang, NodeSet scope) {
-        for (NodeSet part : scopes(gang, scope)) {
-            Optional<List<TaskPlacement>> tasks = groups(gang, part);
-            if (tasks.isPresent()) {
-                return tasks;
-            }
-        }
-        return Optional.empty();
-    }
-
-    private List<NodeSet> scopes(GangRequest gang, NodeSet scope) {
-        if (gang.topology().equals(Topology.getDefaultInstance())) {
-            return List.of(scope);
-        }
+        JointSearch search = new JointSearch(parts, gang);
         GroupRequest first = gang.groups().get(0);
-        return new CandidateDomains(fabric, new TaskCapacity(capacity, first.shape(), scope))
-                .of(gang.topology(), scope, first.places());
-    }
-
-    private Optional<List<TaskPlacement>> groups(GangRequest gang, NodeSet scope) {
-        List<ScoredPlacement> taken = new ArrayList<>();
-        List<TaskPlacement> tasks = new ArrayList<>();
-        for (GroupRequest group : gang.groups()) {
-            Optional<List<ScoredPlacement>> placements = group(gang, group, scope);
-            if (placements.isEmpty()) {
-                placer.undo(taken);
-                return Optional.empty();
-            }
-            taken.addAll(placements.get());
-            tasks.addAll(ranked(group, placements.get()));
+        if (!fabric.hasChoice()
+                || gang.greedy()
+                || (gang.groups().size() == 1 && (first.places() == 1 || !gang.packs(first)))) {
+            return search.in(scope);
         }
-        return Optional.of(tasks);
-    }
-
-    private Optional<List<ScoredPlacement>> group(GangRequest gang, GroupRequest group, NodeSet scope) {
-        if (group.places() > 1 && !TaskCapacity.mayHold(capacity, group, placer.candidates(group.shape(), scope))) {
-            return Optional.empty();
-        }
-        boolean nothingSaid = group.topology().equals(Topology.getDefaultInstance());
-        boolean flat = fabric.levels().isEmpty() && gang.arrangement() == Arrangement.NEAR;
-        boolean oneAnywhere = group.places() == 1 && scope.size() == capacity.size();
-        if (nothingSaid && (flat || oneAnywhere || gang.arrangement() == Arrangement.ANY)) {
-            return anywhere(group, scope);
-        }
-        return new GroupSearch(capacity, placer, fabric, group, scope, gang.arrangement()).in(scope);
-    }
-
-    /** Places a group without topology constraints, for which only the policy's order matters. */
-    private Optional<List<ScoredPlacement>> anywhere(GroupRequest group, NodeSet scope) {
-        List<ScoredPlacement> placements = scope.size() < capacity.size()
-                ? placer.placeUpTo(group.shape(), group.places(), scope)
-                : placer.placeUpTo(group.shape(), group.places());
-        if (placements.size() < group.places()) {
-            placer.undo(placements);
-            return Optional.empty();
-        }
-        return Optional.of(placements);
-    }
-
-    private List<TaskPlacement> ranked(GroupRequest group, List<ScoredPlacement> placements) {
-        List<ScoredPlacement> ordered = new ArrayList<>(placements);
-        ordered.sort(Comparator.comparingInt(placement -> fabric.rank(placement.node())));
-        // The last ranks of each slice are its spares; the slices of one domain are adjacent.
-        int size = group.slice();
-        int together = size + group.spares();
-        List<TaskPlacement> tasks = new ArrayList<>(ordered.size());
-        for (int at = 0; at < ordered.size(); at++) {
-            int slice = at / together;
-            int within = at % together;
-            int index = within < size ? slice * size + within : group.count() + slice * group.spares() + within - size;
-            tasks.add(new TaskPlacement(group.name(), index, ordered.get(at)));
-        }
-        return tasks;
+        NodeSet any = gang.groups().size() == 1 ? placer.candidates(first.shape(), scope) : scope;
+        NodeSet ordinary = any.filter(node -> capacity.node(node).penalty(first.shape()) < NodeRow.LAST_RESORT);
+        NodeSet connected = ordinary.filter(fabric::isInDomain);
+        return search.in(connected)
+                .or(() -> ordinary.size() > connected.size() ? search.in(ordinary) : Optional.empty())
+                .or(() -> any.size() > ordinary.size() ? search.in(any) : Optional.empty());
     }
 }

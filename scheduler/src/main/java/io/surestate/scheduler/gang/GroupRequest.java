@@ -44,4 +44,11 @@ public record GroupRequest(String name, Shape shape, int count, int fewest, int 
     int step() {
         return Math.max(1, topology.getSliceTasks());
     }
+
+    /** Returns whether free nodes are of use to tasks with these constraints only if they share a domain. */
+    public static boolean requiresDomain(Topology topology) {
+        return topology.getSliceTasks() > 1
+                || !topology.getWithin().isEmpty()
+                || (topology.getRequired() && !topology.getPack().isEmpty());
+    }
 }

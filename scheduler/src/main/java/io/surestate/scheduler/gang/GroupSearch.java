@@ -1,54 +1,50 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
-import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Places all tasks and spares of one group on a set of candidate nodes, or none. Groups without topology constraints
- * follow the gang's arrangement.
+ * follow the gang's arrangement. Single use.
  */
 final class GroupSearch {
-    private final ClusterCapacity capacity;
-    private final Placer placer;
+    private final SearchParts parts;
     private final Fabric fabric;
+    private final GangRequest gang;
     private final GroupRequest group;
-    private final TaskCapacity count;
-    private final Arrangement arrangement;
+    private final NodeSet own;
+    private final NodeFiller nodes;
+    private final DomainFiller domains;
 
-    GroupSearch(
-            ClusterCapacity capacity,
-            Placer placer,
-            Fabric fabric,
-            GroupRequest group,
-            NodeSet scope,
-            Arrangement arrangement) {
-        this.capacity = capacity;
-        this.placer = placer;
-        this.fabric = fabric;
+    /** @param own nodes in the domains that the gang has or will have */
+    GroupSearch(SearchParts parts, GangRequest gang, GroupRequest group, NodeSet own) {
+        this.parts = parts;
+        this.fabric = parts.fabric();
+        this.gang = gang;
         this.group = group;
-        this.count = new TaskCapacity(capacity, group, scope);
-        this.arrangement = arrangement;
+        this.own = own;
+        this.nodes = new NodeFiller(parts, group.shape(), group.topology());
+        this.domains = new DomainFiller(parts, nodes);
     }
 
-    /** Places all tasks and spares of the group in the scope, or none. */
-    Optional<List<ScoredPlacement>> in(NodeSet scope) {
-        for (NodeSet narrower : new CandidateDomains(fabric, count).of(group.topology(), scope, group.places())) {
+    /** Places all tasks and spares of the group in the scope, or none. Adjacent ranks are close together in the tree. */
+    Optional<List<TaskPlacement>> in(NodeSet scope) {
+        if (group.places() > 1 && !TaskCapacity.mayHold(parts.capacity(), group, nodes.candidates(scope))) {
+            return Optional.empty();
+        }
+        for (NodeSet narrower : new CandidateDomains(parts, nodes, group.places(), own).of(group.topology(), scope)) {
             List<ScoredPlacement> placements = fill(narrower);
             if (placements.size() == group.places()) {
-                return Optional.of(placements);
+                return Optional.of(ranked(placements));
             }
-            placer.undo(placements);
+            nodes.undo(placements);
         }
         return Optional.empty();
     }
@@ -58,152 +54,127 @@ final class GroupSearch {
         if (topology.getSliceTasks() > 0) {
             return slices(scope, topology);
         }
-        if (!topology.getSpread().isEmpty()) {
+        if (!topology.getSpread().isEmpty() && (!nodes.isLimited() || gang.greedy())) {
             return spread(scope, topology);
         }
-        if (arrangement == Arrangement.NEAR || !topology.getPack().isEmpty()) {
-            return near(scope, 0, group.places());
+        boolean alone = group.places() == 1 && own.size() == 0;
+        if (!alone && gang.packs(group)) {
+            return gang.greedy() ? nearUnevenly(scope) : near(scope);
         }
-        return arrangement == Arrangement.APART ? apart(scope) : take(scope, group.places());
+        if (group.places() > 1 && gang.arrangement() == Arrangement.APART) {
+            return apart(scope);
+        }
+        return anywhere(scope, group.places());
     }
 
-    /** Places tasks in the policy's order. */
-    private List<ScoredPlacement> take(NodeSet scope, int tasks) {
-        return scope.size() < capacity.size()
-                ? placer.placeUpTo(group.shape(), tasks, scope)
-                : placer.placeUpTo(group.shape(), tasks);
+    private List<ScoredPlacement> anywhere(NodeSet scope, int tasks) {
+        return gang.greedy() ? nodes.take(scope, tasks) : domains.anywhere(scope, tasks);
     }
 
-    /** Packs into the innermost domain that fits all; otherwise into the fewest outermost domains, recursively. */
-    private List<ScoredPlacement> near(NodeSet scope, int depth, int tasks) {
-        List<String> levels = fabric.levels();
-        for (int inner = levels.size() - 1; inner >= depth; inner--) {
-            Optional<FabricDomain> tightest = fabric.domains(levels.get(inner), scope).stream()
-                    .filter(domain -> count.in(domain.nodes()) >= tasks)
-                    .min(Comparator.comparingLong(domain -> count.in(domain.nodes())));
-            if (tightest.isPresent()) {
-                List<ScoredPlacement> placements = take(tightest.get().nodes(), tasks);
-                if (placements.size() == tasks) {
-                    return placements;
-                }
-                placer.undo(placements);
-            }
+    /** Prefers domains that also hold the spares, but never splits the tasks further for their sake. */
+    private List<ScoredPlacement> near(NodeSet scope) {
+        if (group.spares() == 0) {
+            return domains.near(scope, group.count(), own);
         }
-        if (depth == levels.size()) {
-            return take(scope, tasks);
-        }
-        List<ScoredPlacement> placements = new ArrayList<>();
-        for (FabricDomain domain : fewest(mostFreeFirst(levels.get(depth), scope), tasks)) {
-            int rest = tasks - placements.size();
-            placements.addAll(near(domain.nodes(), depth + 1, (int) Math.min(rest, count.in(domain.nodes()))));
-        }
-        // The rest goes to nodes that are in no domain of this level.
-        placements.addAll(take(scope, tasks - placements.size()));
+        List<DomainRoom> rooms = domains.rooms(Fabric.LEAF, scope, 1);
+        boolean together = DomainRoom.total(rooms) >= group.places()
+                && DomainRoom.fewest(rooms, group.places()) == DomainRoom.fewest(rooms, group.count());
+        NodeSet chosen =
+                together ? DomainShare.domains(parts.chooser().choose(rooms, Fabric.LEAF, group.places(), own)) : own;
+        List<ScoredPlacement> placements = new ArrayList<>(domains.near(scope, group.count(), chosen));
+        placements.addAll(domains.near(scope, group.spares(), NodeFiller.nodes(placements)));
         return placements;
     }
 
-    /** Returns the fewest domains that fit this many tasks: largest first, then the tightest fit for the rest. */
-    private List<FabricDomain> fewest(List<FabricDomain> mostFreeFirst, long tasks) {
-        List<FabricDomain> left = new ArrayList<>(mostFreeFirst);
-        List<FabricDomain> chosen = new ArrayList<>();
-        long rest = tasks;
-        while (rest > 0 && !left.isEmpty()) {
-            long wanted = rest;
-            FabricDomain next = left.stream()
-                    .filter(domain -> count.in(domain.nodes()) >= wanted)
-                    .reduce((larger, smaller) -> smaller)
-                    .orElse(left.get(0));
-            left.remove(next);
-            chosen.add(next);
-            rest -= count.in(next.nodes());
-        }
-        return chosen;
+    /** Fills the largest domains, and gives the rest to the smallest one that holds it. */
+    private List<ScoredPlacement> nearUnevenly(NodeSet scope) {
+        List<DomainRoom> rooms = DomainRoom.largestFirst(domains.rooms(Fabric.LEAF, scope, 1));
+        int filled = Math.min(rooms.size(), DomainRoom.fewest(rooms, group.places()) - 1);
+        List<ScoredPlacement> placements = domains.largestFirst(rooms.subList(0, filled), 1, group.places());
+        int rest = group.places() - placements.size();
+        rooms.stream()
+                .skip(filled)
+                .filter(room -> room.tasks() >= rest)
+                .min(Comparator.comparingLong(DomainRoom::tasks))
+                .ifPresent(room -> placements.addAll(nodes.take(room.nodes(), rest)));
+        placements.addAll(domains.near(scope, group.places() - placements.size(), NodeSet.NONE));
+        return placements;
     }
 
     private List<ScoredPlacement> slices(NodeSet scope, Topology topology) {
         int size = topology.getSliceTasks() + group.spares();
-        List<ScoredPlacement> placements = new ArrayList<>();
-        for (FabricDomain domain : mostFreeFirst(topology.getSliceLevel(), scope)) {
-            long slices = Math.min(count.in(domain.nodes()), group.places() - placements.size()) / size;
-            Map<Integer, Integer> tasksByNode = new TreeMap<>();
-            for (long slice = 0; slice < slices; slice++) {
-                List<ScoredPlacement> one = group.slicedTasksPerNode().isPresent()
-                        ? takeNodeByNode(domain.nodes(), size, tasksByNode)
-                        : take(domain.nodes(), size);
-                if (one.size() < size) {
-                    placer.undo(one);
-                    break;
-                }
-                placements.addAll(one);
-            }
+        List<DomainRoom> rooms = domains.rooms(topology.getSliceLevel(), scope, size);
+        if (DomainRoom.total(rooms) < group.places()) {
+            return List.of();
         }
-        return placements;
-    }
-
-    /** Fills one node after another up to the group's limit per node, and counts the tasks in {@code tasksByNode}. */
-    private List<ScoredPlacement> takeNodeByNode(NodeSet scope, int tasks, Map<Integer, Integer> tasksByNode) {
-        int most = group.slicedTasksPerNode().orElseThrow();
-        List<ScoredPlacement> placements = new ArrayList<>();
-        while (placements.size() < tasks) {
-            List<ScoredPlacement> best = take(scope.filter(node -> tasksByNode.getOrDefault(node, 0) < most), 1);
-            if (best.isEmpty()) {
-                break;
-            }
-            int node = best.get(0).node();
-            int room = Math.min(most - tasksByNode.getOrDefault(node, 0), tasks - placements.size());
-            List<ScoredPlacement> more = take(NodeSet.of(node), room - 1);
-            placements.addAll(best);
-            placements.addAll(more);
-            tasksByNode.merge(node, 1 + more.size(), Integer::sum);
-        }
-        return placements;
+        return gang.greedy()
+                ? domains.largestFirst(rooms, size, group.places())
+                : domains.fill(rooms, topology.getSliceLevel(), size, group.places(), own);
     }
 
     /** Places tasks round-robin over the domains, up to the maximum per domain. */
     private List<ScoredPlacement> spread(NodeSet scope, Topology topology) {
-        // A node that is a domain of its own gets nothing if the task does not fit there, so it need not be sorted.
-        boolean byNode = topology.getSpread().equals(Fabric.NODE) && !fabric.has(Fabric.NODE);
-        List<FabricDomain> domains =
-                mostFreeFirst(topology.getSpread(), byNode ? placer.candidates(group.shape(), scope) : scope);
-        List<ScoredPlacement> placements = new ArrayList<>();
-        for (int round = 0; round < Math.max(1, topology.getMaxPerDomain()); round++) {
-            for (FabricDomain domain : domains) {
-                if (placements.size() == group.places()) {
-                    return placements;
-                }
-                placements.addAll(take(domain.nodes(), 1));
-            }
-        }
+        return roundRobin(inOrder(topology.getSpread(), scope), Math.max(1, topology.getMaxPerDomain()));
+    }
+
+    /** Places tasks round-robin over the innermost domains, or over the nodes if there is at most one domain. */
+    private List<ScoredPlacement> apart(NodeSet scope) {
+        List<ScoredPlacement> placements = roundRobin(
+                fabric.levels().stream()
+                        .map(level -> inOrder(level, scope))
+                        .filter(some -> some.size() > 1)
+                        .reduce((outer, inner) -> inner)
+                        .orElseGet(() -> nodes.candidates(scope).stream()
+                                .mapToObj(NodeSet::of)
+                                .toList()),
+                group.places());
+        // The rest goes to nodes that are in no domain of this level.
+        placements.addAll(nodes.take(scope, group.places() - placements.size()));
         return placements;
     }
 
-    /**
-     * Places tasks round-robin over the innermost domains, emptiest first, or over the nodes if there is at most one
-     * domain.
-     */
-    private List<ScoredPlacement> apart(NodeSet scope) {
-        List<NodeSet> parts = fabric.levels().stream()
-                .map(level -> mostFreeFirst(level, scope))
-                .filter(domains -> domains.size() > 1)
-                .reduce((outer, inner) -> inner)
-                .map(domains -> domains.stream().map(FabricDomain::nodes).toList())
-                .orElseGet(() -> scope.stream().mapToObj(NodeSet::of).toList());
+    private List<NodeSet> inOrder(String level, NodeSet scope) {
+        return gang.greedy()
+                ? DomainRoom.largestFirst(domains.rooms(level, scope, 1)).stream()
+                        .map(DomainRoom::nodes)
+                        .toList()
+                : parts.chooser()
+                        .holding(
+                                nodes,
+                                fabric.domains(level, scope).stream()
+                                        .map(FabricDomain::nodes)
+                                        .toList(),
+                                1,
+                                NodeSet.NONE);
+    }
+
+    private List<ScoredPlacement> roundRobin(List<NodeSet> scopes, int rounds) {
         List<ScoredPlacement> placements = new ArrayList<>();
         int before = -1;
-        while (placements.size() < group.places() && placements.size() > before) {
+        for (int round = 0; round < rounds && placements.size() > before; round++) {
             before = placements.size();
-            for (NodeSet part : parts) {
-                placements.addAll(take(part, Math.min(1, group.places() - placements.size())));
+            for (int at = 0; at < scopes.size() && placements.size() < group.places(); at++) {
+                placements.addAll(anywhere(scopes.get(at), 1));
             }
         }
-        // The rest goes to nodes that are in no domain of this level.
-        placements.addAll(take(scope, group.places() - placements.size()));
         return placements;
     }
 
-    private List<FabricDomain> mostFreeFirst(String level, NodeSet scope) {
-        return fabric.domains(level, scope).stream()
-                .sorted(Comparator.comparingLong(domain -> -count.in(domain.nodes())))
-                .toList();
+    private List<TaskPlacement> ranked(List<ScoredPlacement> placements) {
+        List<ScoredPlacement> ordered = new ArrayList<>(placements);
+        // Without slices, the spares are those that were placed last.
+        ordered.subList(0, group.topology().getSliceTasks() > 0 ? ordered.size() : group.count())
+                .sort(Comparator.comparingInt(placement -> fabric.rank(placement.node())));
+        // The last ranks of each slice are its spares; the slices of one domain are adjacent.
+        int size = group.slice();
+        int together = size + group.spares();
+        List<TaskPlacement> tasks = new ArrayList<>(ordered.size());
+        for (int at = 0; at < ordered.size(); at++) {
+            int slice = at / together;
+            int within = at % together;
+            int index = within < size ? slice * size + within : group.count() + slice * group.spares() + within - size;
+            tasks.add(new TaskPlacement(group.name(), index, ordered.get(at)));
+        }
+        return tasks;
     }
 }

@@ -8,12 +8,10 @@ import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,13 +20,11 @@ import java.util.stream.Stream;
  * change.
  */
 public final class GrowthSearch {
-    private final ClusterCapacity capacity;
-    private final Placer placer;
+    private final SearchParts parts;
     private final Fabric fabric;
 
     public GrowthSearch(ClusterCapacity capacity, Placer placer, Fabric fabric) {
-        this.capacity = capacity;
-        this.placer = placer;
+        this.parts = new SearchParts(capacity, placer, fabric);
         this.fabric = fabric;
     }
 
@@ -38,154 +34,131 @@ public final class GrowthSearch {
      * @param allowed the nodes that may be taken
      */
     public List<TaskPlacement> place(GrowthRequest request, NodeSet allowed) {
-        NodeSet scope = bound(request, allowed);
+        NodeFiller nodes = new NodeFiller(parts, request.shape(), request.topology());
+        request.joined().values().forEach(nodes::count);
+        NodeSet scope = bound(request, nodes.candidates(allowed));
+        DomainFiller domains = new DomainFiller(parts, nodes);
         List<TaskPlacement> tasks = new ArrayList<>();
         if (request.topology().getSliceTasks() > 0) {
-            slices(request)
-                    .forEach((slice, open) -> tasks.addAll(slice(request, slice, open, left(request, scope, tasks))));
+            slices(request, domains, scope, tasks);
+        } else if (request.topology().getSpread().isEmpty() || nodes.isLimited()) {
+            near(request, domains, scope, tasks);
         } else {
-            List<ScoredPlacement> placements = request.topology().getSpread().isEmpty()
-                    ? near(request, request.open().size(), scope)
-                    : spread(request, scope);
-            for (int i = 0; i < placements.size(); i++) {
-                tasks.add(new TaskPlacement(request.name(), request.open().get(i), placements.get(i)));
-            }
+            assign(request, request.open(), spread(request, domains, scope), tasks);
         }
+        tasks.sort(Comparator.comparingInt(TaskPlacement::index));
         return tasks;
-    }
-
-    /** Under a limit per node, a slice stays off the nodes that earlier slices have just filled. */
-    private static NodeSet left(GrowthRequest request, NodeSet scope, List<TaskPlacement> placed) {
-        if (request.topology().getSpread().isEmpty()) {
-            return scope;
-        }
-        NodeSet filled =
-                NodeSet.of(placed.stream().mapToInt(task -> task.place().node()).toArray());
-        return NodeSet.of(scope.stream().filter(node -> !filled.contains(node)).toArray());
     }
 
     /** Returns the nodes that the topology constraints of group and gang allow, given where the gang runs. */
     private NodeSet bound(GrowthRequest request, NodeSet allowed) {
         NodeSet ofGang = bound(allowed, request.gangTopology(), request.gangNodes());
-        NodeSet ofGroup = NodeSet.of(
-                request.joined().values().stream().mapToInt(Integer::intValue).toArray());
+        NodeSet ofGroup = nodes(request.joined().values().stream());
         return bound(ofGang, request.topology(), ofGroup.size() == 0 ? request.gangNodes() : ofGroup);
     }
 
     private NodeSet bound(NodeSet scope, Topology topology, NodeSet present) {
-        return Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")
-                .filter(fabric::has)
-                .reduce(scope, (left, level) -> intersection(left, around(level, present)), GrowthSearch::intersection);
-    }
-
-    /** Returns all nodes of the domains of a level that these nodes lie in. */
-    private NodeSet around(String level, NodeSet present) {
-        List<FabricDomain> domains = fabric.domains(level);
-        return NodeSet.of(present.stream()
-                .map(node -> fabric.domainOf(level, node))
-                .filter(at -> at >= 0)
-                .distinct()
-                .flatMap(at -> domains.get(at).nodes().stream())
-                .toArray());
-    }
-
-    private static NodeSet intersection(NodeSet one, NodeSet other) {
-        return NodeSet.of(one.stream().filter(other::contains).toArray());
-    }
-
-    /** Tries the gang's domains from the innermost level outwards, then all candidates. */
-    private List<ScoredPlacement> near(GrowthRequest request, int tasks, NodeSet scope) {
-        List<ScoredPlacement> placements = new ArrayList<>();
-        for (int depth = fabric.levels().size() - 1; depth >= 0 && placements.size() < tasks; depth--) {
-            NodeSet nearer = intersection(scope, around(fabric.levels().get(depth), request.gangNodes()));
-            placements.addAll(placer.placeUpTo(request.shape(), tasks - placements.size(), nearer));
+        NodeSet left = scope;
+        for (String level : List.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")) {
+            left = fabric.has(level) ? fabric.around(level, present).filter(left::contains) : left;
         }
-        placements.addAll(placer.placeUpTo(request.shape(), tasks - placements.size(), scope));
-        return placements;
+        return left;
+    }
+
+    /** Each run of missing ranks first tries the domains of the ranks before and after it. The rest is placed together. */
+    private void near(GrowthRequest request, DomainFiller domains, NodeSet scope, List<TaskPlacement> tasks) {
+        List<Integer> open = request.open();
+        List<Integer> rest = new ArrayList<>();
+        for (int from = 0, to = 1; to <= open.size(); to++) {
+            if (to == open.size() || open.get(to) != open.get(to - 1) + 1) {
+                NodeSet neighbors = nodes(Stream.of(open.get(from) - 1, open.get(to - 1) + 1)
+                        .flatMap(index -> Stream.ofNullable(request.joined().get(index))));
+                NodeSet beside = fabric.hasChoice()
+                        ? fabric.around(Fabric.LEAF, neighbors).filter(scope::contains)
+                        : NodeSet.NONE;
+                List<ScoredPlacement> placements = domains.near(beside, to - from, neighbors);
+                assign(request, open.subList(from, to), placements, tasks);
+                rest.addAll(open.subList(from + placements.size(), to));
+                from = to;
+            }
+        }
+        assign(request, rest, domains.near(scope, rest.size(), request.gangNodes()), tasks);
     }
 
     /** Fills the domains with the fewest tasks of the group first, up to the maximum per domain. */
-    private List<ScoredPlacement> spread(GrowthRequest request, NodeSet scope) {
+    private List<ScoredPlacement> spread(GrowthRequest request, DomainFiller domains, NodeSet scope) {
         String level = request.topology().getSpread();
-        int most = Math.max(1, request.topology().getMaxPerDomain());
         int[] there = new int[fabric.domains(level).size()];
         request.joined().values().stream()
                 .mapToInt(node -> fabric.domainOf(level, node))
                 .filter(at -> at >= 0)
                 .forEach(at -> there[at]++);
+        List<NodeSet> ordered = parts.chooser()
+                .holding(
+                        domains.nodes(),
+                        fabric.domains(level, scope).stream()
+                                .map(FabricDomain::nodes)
+                                .toList(),
+                        1,
+                        NodeSet.NONE);
         List<ScoredPlacement> placements = new ArrayList<>();
-        for (int round = 0; round < most; round++) {
-            int rounds = round;
-            IntStream.range(0, there.length).filter(at -> there[at] == rounds).forEach(at -> {
-                NodeSet nodes =
-                        intersection(scope, fabric.domains(level).get(at).nodes());
-                List<ScoredPlacement> one = placer.placeUpTo(
-                        request.shape(), Math.min(1, request.open().size() - placements.size()), nodes);
-                there[at] += one.size();
-                placements.addAll(one);
-            });
-        }
-        return placements;
-    }
-
-    private static Map<Integer, List<Integer>> slices(GrowthRequest request) {
-        TreeMap<Integer, List<Integer>> slices = new TreeMap<>();
-        for (int index : request.open()) {
-            slices.computeIfAbsent(index / request.topology().getSliceTasks(), unused -> new ArrayList<>())
-                    .add(index);
-        }
-        return slices;
-    }
-
-    private List<TaskPlacement> slice(GrowthRequest request, int slice, List<Integer> open, NodeSet scope) {
-        int size = request.topology().getSliceTasks();
-        NodeSet present = NodeSet.of(request.joined().subMap(slice * size, (slice + 1) * size).values().stream()
-                .mapToInt(Integer::intValue)
-                .toArray());
-        TaskCapacity count = new TaskCapacity(capacity, request.shape(), scope);
-        String level = request.topology().getSliceLevel();
-        boolean whole = present.size() > 0 || open.size() == size;
-        List<NodeSet> domains = fabric.domains(level).stream()
-                .map(candidate -> intersection(candidate.nodes(), scope))
-                .filter(nodes -> present.stream().allMatch(nodes::contains))
-                .filter(nodes -> count.in(nodes) >= open.size())
-                .sorted(Comparator.comparingLong(count::in))
-                .toList();
-        if (!whole) {
-            return List.of();
-        }
-        boolean limited = !request.topology().getSpread().isEmpty();
-        for (NodeSet domain : limited ? domains : domains.subList(0, Math.min(1, domains.size()))) {
-            List<ScoredPlacement> placements = limited
-                    ? onOwnNodes(request, open.size(), domain)
-                    : placer.placeUpTo(request.shape(), open.size(), domain);
-            if (placements.size() == open.size()) {
-                return IntStream.range(0, open.size())
-                        .mapToObj(i -> new TaskPlacement(request.name(), open.get(i), placements.get(i)))
-                        .toList();
-            }
-            placer.undo(placements);
-        }
-        return List.of();
-    }
-
-    /** Fills nodes to the group's limit of tasks per node, so that a slice keeps its number of nodes. */
-    private List<ScoredPlacement> onOwnNodes(GrowthRequest request, int tasks, NodeSet domain) {
-        int most = Math.max(1, request.topology().getMaxPerDomain());
-        List<ScoredPlacement> placements = new ArrayList<>();
-        for (int node : domain.stream().toArray()) {
-            int wanted = Math.min(
-                    tasks - placements.size(),
-                    most - Collections.frequency(request.joined().values(), node));
-            if (wanted > 0) {
-                List<ScoredPlacement> there = placer.placeUpTo(request.shape(), wanted, NodeSet.of(new int[] {node}));
-                if (there.size() == wanted) {
-                    placements.addAll(there);
-                } else {
-                    placer.undo(there);
+        for (int round = 0; round < Math.max(1, request.topology().getMaxPerDomain()); round++) {
+            for (NodeSet nodes : ordered) {
+                int at = fabric.domainOf(level, nodes.get(0));
+                if (there[at] == round
+                        && placements.size() < request.open().size()
+                        && placements.addAll(domains.anywhere(nodes, 1))) {
+                    there[at]++;
                 }
             }
         }
         return placements;
+    }
+
+    /** Completes the slices that lack some tasks, and then places the missing slices together. */
+    private void slices(GrowthRequest request, DomainFiller domains, NodeSet scope, List<TaskPlacement> tasks) {
+        int size = request.topology().getSliceTasks();
+        String level = request.topology().getSliceLevel();
+        List<Integer> whole = new ArrayList<>();
+        request.open().stream()
+                .collect(Collectors.groupingBy(index -> index / size, TreeMap::new, Collectors.toList()))
+                .forEach((slice, open) -> {
+                    NodeSet present =
+                            nodes(request.joined().subMap(slice * size, (slice + 1) * size).values().stream());
+                    if (open.size() == size) {
+                        whole.addAll(open);
+                    } else if (fabric.domains(level, present).size() == 1) {
+                        NodeSet inside = fillable(
+                                domains.nodes(), fabric.around(level, present).filter(scope::contains), open.size());
+                        assign(
+                                request,
+                                open,
+                                domains.fill(
+                                        domains.rooms(level, inside, open.size()),
+                                        level,
+                                        open.size(),
+                                        open.size(),
+                                        present),
+                                tasks);
+                    }
+                });
+        List<DomainRoom> rooms = domains.rooms(level, fillable(domains.nodes(), scope, size), size);
+        assign(request, whole, domains.fill(rooms, level, size, whole.size(), request.gangNodes()), tasks);
+    }
+
+    /** Under a limit per node, a slice takes only nodes that it can fill, so that it keeps its number of nodes. */
+    private static NodeSet fillable(NodeFiller nodes, NodeSet scope, int tasks) {
+        return nodes.isLimited() ? scope.filter(node -> nodes.fills(node, tasks)) : scope;
+    }
+
+    private static void assign(
+            GrowthRequest request, List<Integer> indexes, List<ScoredPlacement> placements, List<TaskPlacement> tasks) {
+        for (int i = 0; i < placements.size(); i++) {
+            tasks.add(new TaskPlacement(request.name(), indexes.get(i), placements.get(i)));
+        }
+    }
+
+    private static NodeSet nodes(Stream<Integer> indices) {
+        return NodeSet.of(indices.mapToInt(Integer::intValue).toArray());
     }
 }

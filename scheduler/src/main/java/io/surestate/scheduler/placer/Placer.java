@@ -8,8 +8,10 @@ import io.surestate.scheduler.capacity.ResourceSelector;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policy;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +45,29 @@ public final class Placer {
     /** Returns the best placement among those nodes, or empty if the shape fits on none of them now. */
     public Optional<ScoredPlacement> best(Shape shape, NodeSet within) {
         return policy.cacheable() ? at(shape, rankings.of(shape).best(within)) : scan(shape, within);
+    }
+
+    /** Returns the node of the best placement among those nodes, or -1. */
+    public int bestNode(Shape shape, NodeSet within) {
+        if (!policy.cacheable()) {
+            return scan(shape, within).map(ScoredPlacement::node).orElse(-1);
+        }
+        return within.size() == capacity.size()
+                ? rankings.of(shape).best()
+                : rankings.of(shape).best(within);
+    }
+
+    /** Returns those of the nodes on which the shape fits now, the best one first. */
+    public int[] bestFirst(Shape shape, NodeSet within) {
+        record Scored(int node, int penalty, double score) {}
+        IntToDoubleFunction score =
+                policy.cacheable() ? rankings.of(shape)::score : node -> scorer.score(shape, capacity.node(node));
+        return candidates(shape, within).stream()
+                .mapToObj(node -> new Scored(node, capacity.node(node).penalty(shape), score.applyAsDouble(node)))
+                .filter(one -> one.score() != Scorer.UNFIT)
+                .sorted(Comparator.comparingInt(Scored::penalty).thenComparingDouble(one -> -one.score()))
+                .mapToInt(Scored::node)
+                .toArray();
     }
 
     /** Leaves out the nodes on which the shape is known not to fit now. If the policy's scores are not cached, it keeps all. */

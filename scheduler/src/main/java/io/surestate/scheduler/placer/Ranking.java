@@ -68,6 +68,11 @@ final class Ranking {
         return chosen;
     }
 
+    double score(int node) {
+        refresh();
+        return tournament.score(node);
+    }
+
     /** Returns those of the nodes on which the shape fits. */
     NodeSet fitting(NodeSet within) {
         return best() < 0 ? NodeSet.NONE : within.filter(node -> tournament.score(node) != Scorer.UNFIT);
@@ -85,22 +90,8 @@ final class Ranking {
     }
 
     private void refresh() {
-        long changeCount = capacity.changeCount();
-        if (capacity.remembers(scoredAtChange)) {
-            for (long change = scoredAtChange; change < changeCount; change++) {
-                int node = capacity.changedNode(change);
-                if (node >= 0) {
-                    rescore(node);
-                }
-            }
-        } else {
-            for (int node = 0; node < capacity.size(); node++) {
-                if (capacity.lastChange(node) > scoredAtChange) {
-                    rescore(node);
-                }
-            }
-        }
-        scoredAtChange = changeCount;
+        capacity.forEachChanged(scoredAtChange, this::rescore);
+        scoredAtChange = capacity.changeCount();
     }
 
     private void rescore(int node) {

@@ -25,7 +25,8 @@ public final class JobQueue {
     /** One pass predicts at most this many of a user's jobs again. They take turns. */
     private static final int REPREDICTED_MAX = 1_024;
 
-    private static final Object NO_GROUP = new Object();
+    /** No capacity skips the jobs of this group. */
+    public static final Object NO_GROUP = new Object();
 
     private final QueueOrder order;
     private final Backfill backfill;
@@ -84,12 +85,17 @@ public final class JobQueue {
 
     /** Enqueues a job and predicts its run time. */
     public void add(QueuedJob job) {
-        add(job, NO_GROUP);
+        add(job, NO_GROUP, false);
     }
 
-    /** Enqueues a job with others that a capacity can judge together, by {@link Capacity#skipped}. */
-    public void add(QueuedJob job, Object group) {
-        SortedJob entry = new SortedJob(job, group);
+    /**
+     * Enqueues a job with others that a capacity can judge together, by {@link Capacity#skipped}.
+     *
+     * @param keepsItsTurn whether it and the earlier jobs of its line go in the order of their arrival. A job needs that
+     *     if its nodes come free together only while they are reserved, since each smaller job would take its reservation
+     */
+    public void add(QueuedJob job, Object group, boolean keepsItsTurn) {
+        SortedJob entry = new SortedJob(job, group, keepsItsTurn);
         byId.put(job.id(), entry);
         predict(entry, prediction == Prediction.NONE ? job.predicted() : history.predict(prediction, job));
         queueOf(job).add(entry);

@@ -14,6 +14,9 @@ final class SortedJob {
     /** Jobs with an equal group differ only in their times, as far as the capacity is concerned. */
     final Object group;
 
+    /** Tells whether later jobs of its line may pass it only by backfill. */
+    final boolean keepsItsTurn;
+
     QueuedJob job;
     double orderKey;
     double backfillKey;
@@ -22,7 +25,8 @@ final class SortedJob {
     /** Holds the number of the pass that offers the job ahead of overdue ones. It gets no reservation there. */
     long passingIn;
 
-    SortedJob(QueuedJob job, Object group) {
+    SortedJob(QueuedJob job, Object group, boolean keepsItsTurn) {
+        this.keepsItsTurn = keepsItsTurn;
         this.job = job;
         this.group = group;
     }

@@ -4,7 +4,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -23,7 +25,14 @@ final class TenantQueue {
     private int passesLeft;
 
     private final boolean backfillsInOrder;
-    private final Map<Object, Group> groups = new LinkedHashMap<>();
+    private final Map<Key, Group> groups = new LinkedHashMap<>();
+    private final NavigableSet<SortedJob> keepingTheirTurn = new TreeSet<>(SortedJob.BY_ARRIVAL);
+
+    private record Key(Object group, boolean keepsItsTurn) {
+        Key(SortedJob entry) {
+            this(entry.group, entry.keepsItsTurn);
+        }
+    }
 
     /** Holds the jobs that were added with the same {@link SortedJob#group}. */
     private final class Group {
@@ -42,14 +51,18 @@ final class TenantQueue {
     }
 
     void add(SortedJob entry) {
-        groups.computeIfAbsent(entry.group, absent -> new Group()).trees.forEach(tree -> tree.add(entry));
+        if (entry.keepsItsTurn) {
+            keepingTheirTurn.add(entry);
+        }
+        groups.computeIfAbsent(new Key(entry), absent -> new Group()).trees.forEach(tree -> tree.add(entry));
     }
 
     void remove(SortedJob entry) {
-        Group group = Objects.requireNonNull(groups.get(entry.group));
+        keepingTheirTurn.remove(entry);
+        Group group = Objects.requireNonNull(groups.get(new Key(entry)));
         group.trees.forEach(tree -> tree.remove(entry));
         if (group.byArrival.first() == null) {
-            groups.remove(entry.group);
+            groups.remove(new Key(entry));
         }
     }
 
@@ -58,7 +71,7 @@ final class TenantQueue {
      * backfill looks at those, and it does not use that order.
      */
     void resort(SortedJob entry, Runnable change) {
-        List<JobTree> trees = Objects.requireNonNull(groups.get(entry.group)).trees;
+        List<JobTree> trees = Objects.requireNonNull(groups.get(new Key(entry))).trees;
         List<JobTree> byKeys = trees.subList(1, trees.size());
         byKeys.forEach(tree -> tree.remove(entry));
         change.run();
@@ -85,19 +98,22 @@ final class TenantQueue {
         return merged;
     }
 
-    /** Returns the jobs submitted before {@code overdueBefore}, oldest first, followed by the others in queue order. */
+    /** Returns the overdue jobs and all up to the last that keeps its turn, oldest first, followed by the others in queue order. */
     JobCursor inOrder(long overdueBefore) {
         return inOrder(oldest(), overdueBefore, any -> JobRange.NONE);
     }
 
     private JobCursor inOrder(SortedJob oldest, long overdueBefore, Function<Object, Predicate<JobRange>> skipped) {
-        if (oldest.job.submitted() >= overdueBefore) {
+        long byArrivalBefore = keepingTheirTurn.isEmpty()
+                ? overdueBefore
+                : Math.max(overdueBefore, keepingTheirTurn.last().job.submitted() + 1);
+        if (oldest.job.submitted() >= byArrivalBefore) {
             return merged(group -> group.byOrder, SortedJob.BY_ORDER, skipped);
         }
-        Predicate<JobRange> young = range -> range.submittedMin() >= overdueBefore;
-        Predicate<JobRange> overdue = range -> range.submittedMax() < overdueBefore;
+        Predicate<JobRange> young = range -> range.submittedMin() >= byArrivalBefore;
+        Predicate<JobRange> old = range -> range.submittedMax() < byArrivalBefore;
         return merged(group -> group.byArrival, SortedJob.BY_ARRIVAL, group -> young.or(skipped.apply(group)))
-                .then(merged(group -> group.byOrder, SortedJob.BY_ORDER, group -> overdue.or(skipped.apply(group))));
+                .then(merged(group -> group.byOrder, SortedJob.BY_ORDER, group -> old.or(skipped.apply(group))));
     }
 
     /**
@@ -131,7 +147,11 @@ final class TenantQueue {
         }
     }
 
+    /** The jobs that keep their turn come first, since a whole domain is seldom free and any other job would break it. */
     JobCursor inBackfillOrder(Function<Object, Predicate<JobRange>> skipped) {
-        return merged(group -> group.byBackfill, SortedJob.BY_BACKFILL, skipped);
+        MergedTrees first = new MergedTrees(SortedJob.BY_BACKFILL, skipped);
+        MergedTrees others = new MergedTrees(SortedJob.BY_BACKFILL, skipped);
+        groups.forEach((key, group) -> (key.keepsItsTurn() ? first : others).add(group.byBackfill));
+        return first.then(others);
     }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public enum Rule {
     NEAR(
-            "pack tasks into the innermost domain that fits all",
+            "pack tasks into the fewest domains; gangs with devices do so unless you set it to 0",
             JobType.JOB_TYPE_AI_TRAINING,
             JobType.JOB_TYPE_HPC,
             JobType.JOB_TYPE_INFERENCE),

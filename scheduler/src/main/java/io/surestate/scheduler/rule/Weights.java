@@ -12,8 +12,9 @@ import java.util.Set;
  * The rule weights for one job type. Immutable.
  *
  * @param byRule the enabled rules
+ * @param nearWithDevices whether gangs with devices are close together, which holds unless an operator turns {@code near} off
  */
-public record Weights(Map<Rule, Integer> byRule) {
+public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices) {
     public Weights {
         EnumMap<Rule, Integer> counting = new EnumMap<>(Rule.class);
         byRule.forEach((rule, weight) -> {
@@ -31,7 +32,9 @@ public record Weights(Map<Rule, Integer> byRule) {
             weights.put(rule, rule.weight(type));
         }
         said.forEach(one -> Rule.named(one.getRule()).ifPresent(rule -> weights.put(rule, one.getWeight())));
-        return new Weights(weights);
+        return new Weights(
+                weights,
+                said.stream().noneMatch(one -> one.getRule().equals(Rule.NEAR.word()) && one.getWeight() == 0));
     }
 
     public int of(Rule rule) {
@@ -50,7 +53,7 @@ public record Weights(Map<Rule, Integer> byRule) {
                 pressure.put(rule, weight);
             }
         });
-        return new Weights(pressure);
+        return new Weights(pressure, false);
     }
 
     /** Returns the penalty of a node with these pressure signals. */

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
@@ -86,16 +86,18 @@ public final class FutureViews {
 
     /**
      * Counts how many of these sets of allocations must end, in their order, before the free cores, memory and devices
-     * could hold one of the requests. With fewer, no search can succeed. It builds no row.
+     * could hold the gang. With fewer, no search can succeed. It builds no row.
      *
      * @return one more than there are sets, if all of them do not suffice
      */
-    public int fewestEnds(List<JobSpec> requests, List<? extends Supplier<List<Allocation>>> ends) {
-        List<TaskRoom> rooms = requests.stream().map(TaskRoom::new).toList();
+    public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends) {
+        List<TaskRoom> rooms = gang.variants().stream()
+                .map(spec -> new TaskRoom(spec, gang.domainsMax()))
+                .toList();
         Totals[] free = new Totals[nodes.size()];
         Arrays.fill(free, Totals.NOTHING);
         ObjIntConsumer<Totals> add = (more, node) -> {
-            rooms.forEach(room -> room.add(free[node], more));
+            rooms.forEach(room -> room.add(nodes.get(node).unchanged().domains(), free[node], more));
             free[node] = free[node].plus(more);
         };
         for (int node = 0; node < free.length; node++) {

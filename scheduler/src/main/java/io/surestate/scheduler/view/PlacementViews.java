@@ -1,9 +1,9 @@
 package io.surestate.scheduler.view;
 
-import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
-import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.NodeRows;
@@ -11,6 +11,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
@@ -23,17 +24,17 @@ import io.surestate.statemachine.state.NodeUsage;
 import io.surestate.statemachine.state.query.PoolMembers;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the scheduler's view from the cluster state. */
 public final class PlacementViews {
-    /** This penalty exceeds that of all pressure rules together. */
-    private static final int LAST_RESORT = SchedulingLimits.RULE_WEIGHT_MAX * Rule.values().length;
 
     private PlacementViews() {}
 
@@ -168,24 +169,24 @@ public final class PlacementViews {
                 DomainViews.of(state, amount -> amount.beside(0)));
     }
 
-    /** Returns whether the allocation will end by itself. Services and named allocations may never do so. */
+    /** Returns whether the allocation will end by itself. Services, replicas of any type and named allocations may never do so. */
     public static boolean ends(ClusterState state, Allocation allocation) {
         return allocation.hasTask()
                 && state.job(allocation.getTask().getJobUid())
-                        .filter(entry -> entry.job().getSpec().getType() != JobType.JOB_TYPE_SERVICE)
+                        .filter(entry -> !JobTypes.isService(entry.job()))
                         .isPresent();
     }
 
-    /** Returns how many quarters are held of the node's cores, memory or devices, whichever is held most. */
+    /** Returns how many quarters are held of the node's cores, memory or devices, whichever is held most, and at least one if the node is in use. */
     private static int quartersHeld(NodeEntry entry) {
         NodeUsage usage = entry.usage();
         long cores = 4 * usage.takenCoreMilli() / Math.max(1, usage.capacityCoreMilli());
         long devices = 4 * usage.takenDeviceMilli() / Math.max(1, usage.capacityDeviceMilli());
         long memory = usage.takenMemoryBytes() / Math.max(1, usage.capacityMemoryBytes() / 4);
-        return (int) Math.max(memory, Math.max(cores, devices));
+        return entry.allocations().isEmpty() ? 0 : (int) Math.max(Math.max(1, memory), Math.max(cores, devices));
     }
 
-    /** Works like {@link #of}, but leaves out the allocations of one running job. */
+    /** Works like {@link #of}, but leaves out the allocations of one running job, and prefers the domains that it is in. */
     public static PlacementView without(ClusterState state, NodeSignals telemetry, Reserved reserved, JobEntry gone) {
         String uid = gone.job().getUid();
         TreeMap<String, List<Allocation>> allocations = new TreeMap<>();
@@ -197,6 +198,10 @@ public final class PlacementViews {
                 .forEach(allocation -> allocations
                         .computeIfAbsent(allocation.getNode(), any -> new ArrayList<>())
                         .add(allocation));
+        Set<List<Domain>> own = allocations.keySet().stream()
+                .map(name -> state.node(name).orElseThrow().node().getSpec().getDomainsList())
+                .filter(path -> !path.isEmpty())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         return new PlacementView(
                 state.revision(),
                 state.nodes().stream()
@@ -204,7 +209,11 @@ public final class PlacementViews {
                         .map(entry -> Optional.ofNullable(
                                         allocations.get(entry.node().getName()))
                                 .map(left -> offer(entry, telemetry, uid, entry.freeWithout(left)))
-                                .orElseGet(() -> offer(entry, telemetry)))
+                                .orElseGet(() -> offer(
+                                        entry,
+                                        telemetry,
+                                        own.contains(entry.node().getSpec().getDomainsList()) ? uid : "",
+                                        entry.free())))
                         .toList(),
                 consumables(
                         state,
@@ -223,7 +232,7 @@ public final class PlacementViews {
     /**
      * The version of a node's offer. Entries are immutable, so a changed node has another entry.
      *
-     * @param without the uid of a job that is treated as gone, or an empty string
+     * @param without the uid of a job on this node or in its domain that is treated as gone, or an empty string
      */
     private record Version(NodeEntry entry, Set<Rule> pressure, String without) {}
 
@@ -236,6 +245,11 @@ public final class PlacementViews {
     }
 
     static NodeOffer offer(NodeEntry entry, Set<Rule> pressure, NodeSignals telemetry, String without, Amounts free) {
+        int preference = !without.isEmpty()
+                        && pressure.isEmpty()
+                        && entry.node().getSpec().getDomainsCount() > 0
+                ? -1
+                : 0;
         Node node = entry.node();
         return new NodeOffer(
                 node.getName(),
@@ -243,7 +257,7 @@ public final class PlacementViews {
                 node.getSpec().getDomainsList(),
                 () -> row(entry, free)
                         .pressure(pressure)
-                        .penalty(entry.failsStarts() ? LAST_RESORT : 0)
+                        .penalty(entry.failsStarts() ? NodeRow.LAST_RESORT : preference)
                         .build(),
                 telemetry.of(node.getName()));
     }
@@ -258,7 +272,7 @@ public final class PlacementViews {
                 List.of(entry.node(), rank),
                 entry.node().getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(List.of()))
-                        .penalty(2 * LAST_RESORT + 1 + rank)
+                        .penalty(2 * NodeRow.LAST_RESORT + 1 + rank)
                         .build());
     }
 

@@ -1,40 +1,81 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.fabric.Fabric;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Follows whether the free cores, memory and devices could hold a job: in total, and node by node for the tasks of each group. A job
- * that they cannot hold fits in no search. Not thread-safe.
+ * Follows whether the free cores, memory and devices could hold a job: in total, and for each group node by node and in the
+ * domains that it requires. A job that they cannot hold fits in no search. Not thread-safe.
  */
 final class TaskRoom {
-
     private final Totals wanted;
-    private final List<Totals> task;
-    private final long[] missing;
+    private final List<Group> groups;
     private Totals free = Totals.NOTHING;
 
-    TaskRoom(JobSpec spec) {
-        wanted = Totals.of(spec);
-        task = spec.getGroupsList().stream().map(group -> Totals.of(group, 1)).toList();
-        missing = spec.getGroupsList().stream().mapToLong(GroupSize::min).toArray();
+    private static final class Group {
+        private final Totals task;
+        /** Each so many tasks must share a domain. */
+        private final int slice;
+        /** Names the level of that domain, or is empty for the innermost. */
+        private final String level;
+        /** Domains of one name count as one, which can only overstate the room. */
+        private final Map<String, Long> tasksByDomain = new LinkedHashMap<>();
+
+        private long missing;
+
+        Group(TaskGroup group, boolean inOneDomain) {
+            Topology topology = group.getTopology();
+            task = Totals.of(group, 1);
+            missing = task.equals(Totals.NOTHING) ? 0 : GroupSize.min(group);
+            if (topology.getSliceTasks() > 0) {
+                level = topology.getSliceLevel();
+                slice = topology.getSliceTasks();
+            } else {
+                level = topology.getRequired() ? topology.getPack() : topology.getWithin();
+                boolean spread =
+                        !topology.getSpread().isEmpty() && !topology.getSpread().equals(Fabric.NODE);
+                slice = !level.isEmpty() || (inOneDomain && !spread) ? GroupSize.min(group) : 1;
+            }
+        }
+
+        void add(List<Domain> path, long tasks) {
+            if (slice == 1) {
+                missing -= tasks;
+            } else if (tasks > 0) {
+                String name = "";
+                for (Domain domain : path) {
+                    name = level.isEmpty() || domain.getLevel().equals(level) ? domain.getName() : name;
+                }
+                long after = tasksByDomain.merge(name, tasks, Long::sum);
+                missing -= (after / slice - (after - tasks) / slice) * slice;
+            }
+        }
     }
 
-    /** Adds an amount to what a node had free. */
-    void add(Totals before, Totals more) {
+    TaskRoom(JobSpec spec, int domainsMax) {
+        wanted = Totals.of(spec);
+        groups = spec.getGroupsList().stream()
+                .map(group -> new Group(group, domainsMax == 1 && spec.getGroupsCount() == 1))
+                .toList();
+    }
+
+    /** Adds an amount to what a node in these domains had free. */
+    void add(List<Domain> path, Totals before, Totals more) {
         free = free.plus(more);
         Totals after = before.plus(more);
-        for (int group = 0; group < missing.length; group++) {
-            missing[group] -= after.times(task.get(group)) - before.times(task.get(group));
+        for (Group group : groups) {
+            group.add(path, after.times(group.task) - before.times(group.task));
         }
     }
 
     boolean suffices() {
-        boolean enough = free.covers(wanted);
-        for (int group = 0; enough && group < missing.length; group++) {
-            enough = missing[group] <= 0 || task.get(group).equals(Totals.NOTHING);
-        }
-        return enough;
+        return free.covers(wanted) && groups.stream().allMatch(group -> group.missing <= 0);
     }
 }

@@ -58,7 +58,7 @@ public final class BuiltinPlacer {
                 job.getUid(),
                 job.getGeneration(),
                 job.getStatus().getAttempt(),
-                state.accelerators().alternatives(job.getSpec()),
+                state.accelerators().alternatives(JobFacts.toPlace(job)),
                 List.of(),
                 true,
                 AvoidedNodes.of(job, new TreeSet<>()).withHung(new HungPaths(state).filterFor(job)));

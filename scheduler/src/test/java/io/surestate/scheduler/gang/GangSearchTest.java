@@ -41,7 +41,7 @@ class GangSearchTest {
         site.fill(0);
         Topology rack = Topology.newBuilder().setPack("rack").build();
         assertThat(site.nodes(site.place(gang(5, rack)))).containsExactly("n01", "n02", "n03", "n04", "n05");
-        assertThat(site.nodes(site.place(gang(4, rack)))).containsExactly("n06", "n07", "n08", "n09");
+        assertThat(site.nodes(site.place(gang(4, rack)))).containsExactly("n06", "n07", "n09", "n10");
     }
 
     @Test

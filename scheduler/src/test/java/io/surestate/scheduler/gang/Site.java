@@ -66,7 +66,7 @@ final class Site {
         return new Shape(1_000, 1, List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, List.of(), count, 1_000)));
     }
 
-    private static Domain domain(String level, String name) {
+    static Domain domain(String level, String name) {
         return Domain.newBuilder().setLevel(level).setName(name).build();
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.scheduler.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -162,5 +163,18 @@ class JobQueueTest {
 
         assertThat(queue.pass(1, capacity)).extracting(QueuedJob::id).containsExactly(2L);
         assertThat(queue.isEmpty()).isTrue();
+    }
+
+    @Test
+    void aJobThatKeepsItsTurnOrdersOnlyThoseBeforeItAndOnlyWhileItWaits() {
+        JobQueue queue = new JobQueue(QueueOrder.AREA, Backfill.EASY);
+        for (int id = 0; id < 5; id++) {
+            queue.add(QueuedJob.requesting(id, 0, id, 100 - id, 1), JobQueue.NO_GROUP, id == 2);
+        }
+        List<Long> order = new ArrayList<>();
+        queue.visit(5, Comparator.naturalOrder(), 0, job -> order.add(job.id()));
+        queue.remove(2);
+        queue.visit(5, Comparator.naturalOrder(), 0, job -> order.add(job.id()));
+        assertThat(order).containsExactly(0L, 1L, 2L, 4L, 3L, 4L, 3L, 1L, 0L);
     }
 }

@@ -3,16 +3,23 @@ package io.surestate.scheduler.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.DeviceHealth;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.RandomWorkload;
 import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +38,8 @@ class FutureViewsTest {
         TestCluster cluster = new TestCluster().nodes(4, "h", 8);
         List.of("a", "b", "c").forEach(name -> cluster.run(TestCluster.job("t", name, 1, 8, 0)));
         JobSpec spec = TestCluster.job("t", "next", tasks, 8, 0).getSpec();
-        assertThat(new FutureViews(cluster.state(), List.of(), false).fewestEnds(List.of(spec), ends(cluster.state())))
+        assertThat(new FutureViews(cluster.state(), List.of(), false)
+                        .fewestEnds(new PendingGang("next", 1, 1, spec), ends(cluster.state())))
                 .isEqualTo(expected);
     }
 
@@ -46,7 +54,7 @@ class FutureViewsTest {
         DefaultScheduler scheduler = DefaultScheduler.probing();
         for (int i = 0; i < 8; i++) {
             JobSpec spec = workload.nextJob().getSpec();
-            int fewest = views.fewestEnds(List.of(spec), ends);
+            int fewest = views.fewestEnds(new PendingGang("next", 1, 1, spec), ends);
             if (fewest > 0) {
                 scheduler.show(views.after(ends.subList(0, fewest - 1).stream()
                         .flatMap(end -> end.get().stream())
@@ -54,6 +62,45 @@ class FutureViewsTest {
                 assertThat(scheduler.probe(new PendingGang("next", 1, 1, spec), NodeScope.ALL))
                         .isEmpty();
             }
+        }
+    }
+
+    @Property(tries = 40)
+    void forWholeNodesInRacksTheCountIsExact(@ForAll long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        TestCluster cluster = new TestCluster();
+        for (int node = 0; node < 9; node++) {
+            NodeSpec.Builder spec = NodeSpec.newBuilder().setMemoryBytes(1L << 30);
+            spec.addNumaBuilder().addCoreIds(0);
+            spec.addDevicesBuilder().setKind(DeviceKind.DEVICE_KIND_GPU).setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY);
+            spec.addDomainsBuilder().setLevel("rack").setName("r" + random.nextInt(3));
+            cluster.cluster.register("n" + node, spec.build());
+            cluster.run(TestCluster.job("t", "j" + node, 1, 1, 0));
+        }
+        List<Supplier<List<Allocation>>> ends = ends(cluster.state());
+        FutureViews views = new FutureViews(cluster.state(), List.of(), false);
+        for (Topology.Builder topology : List.of(
+                Topology.newBuilder().setPack("rack"),
+                Topology.newBuilder().setPack("rack").setRequired(true),
+                Topology.newBuilder().setWithin("rack"),
+                Topology.newBuilder().setSliceTasks(2).setSliceLevel("rack"))) {
+            JobSpec.Builder spec = TestCluster.job("t", "next", 4, 1, 0).getSpecBuilder();
+            spec.getGroupsBuilder(0).setTopology(topology);
+            PendingGang gang = new PendingGang("next", 1, 1, spec.build())
+                    .withDomainsMax(topology.getSliceTasks() > 0 ? 0 : random.nextInt(2));
+            assertThat(views.fewestEnds(gang, ends))
+                    .isEqualTo(IntStream.rangeClosed(0, 9)
+                            .filter(count -> !BackfillPlanner.nodes(
+                                            DefaultScheduler.probing(),
+                                            views.after(ends.stream()
+                                                    .limit(count)
+                                                    .flatMap(end -> end.get().stream())
+                                                    .toList()),
+                                            gang,
+                                            NodeScope.ALL)
+                                    .isEmpty())
+                            .findFirst()
+                            .orElse(10));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.surestate.api.Dependency;
 import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
 import io.surestate.api.JobClasses;
+import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Dependencies;
@@ -12,7 +13,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
-import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.learning.JobKind;
@@ -85,8 +85,9 @@ public final class LedgerTrace {
         external |= !scheduler.isEmpty() && !scheduler.equals(Names.SCHEDULER_DEFAULT);
         long eligible = Math.max(job.getCreatedMillis(), job.getSpec().getNotBeforeMillis());
         // The replay repeats a preemption by itself, but not a failure. A service runs until it is stopped.
-        long lastStart =
-                status.getPreemptions() > 0 && !isService(job) ? Math.max(start, status.getAllocatedMillis()) : start;
+        long lastStart = status.getPreemptions() > 0 && !JobTypes.isService(job)
+                ? Math.max(start, status.getAllocatedMillis())
+                : start;
         if (lastStart != start) {
             // The productive time of a finished job includes its last attempt.
             long kept = status.getProductiveMillis() - (end == 0 ? 0 : end - lastStart);
@@ -170,12 +171,10 @@ public final class LedgerTrace {
         return (on.getAny() ? met.min() : met.max()).orElse(0);
     }
 
-    private static boolean isService(Job job) {
-        return job.hasReplicaOf() || job.getSpec().getType() == JobType.JOB_TYPE_SERVICE;
-    }
-
     private static boolean keepsWork(Job job) {
-        return isService(job) || job.getSpec().hasCheckpoint() || job.getSpec().hasSavesState();
+        return JobTypes.isService(job)
+                || job.getSpec().hasCheckpoint()
+                || job.getSpec().hasSavesState();
     }
 
     /** A cancellation and a requeue count as a generation too. */

@@ -13,9 +13,9 @@ import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
-import io.surestate.scheduler.cluster.usage.Bisection;
 import io.surestate.scheduler.cluster.usage.EmptyCluster;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -212,7 +212,7 @@ public final class BackfillPlanner {
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
         IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
         OptionalInt needed = Bisection.first(
-                Math.max(over, views.fewestEnds(gang.variants(), ends)),
+                Math.max(over, views.fewestEnds(gang, ends)),
                 ends.size() + 1,
                 count -> !cachedProbe.apply(count).isEmpty());
         if (needed.isEmpty()) {

@@ -2,11 +2,11 @@ package io.surestate.scheduler.cluster.job;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.GroupSize;
+import io.surestate.api.JobTypes;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.JobType;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.recurring.Arrival;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class JobArrivals {
         JobSpec spec = job.getSpec();
         if (JobFacts.startedAt(job) == 0
                 || !JobFacts.isOwn(job)
-                || spec.getType() == JobType.JOB_TYPE_SERVICE
+                || JobTypes.isService(job)
                 || spec.hasArray()
                 || job.hasElement()
                 || !Dependency.listOf(spec.getDependencies()).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.job;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
@@ -17,6 +18,7 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.learning.JobKind;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.statemachine.state.ClusterState;
@@ -49,6 +51,14 @@ public final class JobFacts {
         return spec.getGroupsList().stream().anyMatch(TaskGroup::getExclusive);
     }
 
+    /** Returns whether several tasks of the job can start only if they share a domain. */
+    public static boolean requiresDomain(JobSpec spec) {
+        return GroupSize.places(spec) > 1
+                && (GroupRequest.requiresDomain(spec.getTopology())
+                        || spec.getGroupsList().stream()
+                                .anyMatch(group -> GroupRequest.requiresDomain(group.getTopology())));
+    }
+
     /** Returns the job's time limit, or {@link QueuedJob#UNLIMITED} if it has none. */
     public static long limit(Job job) {
         return job.getSpec().getTimeLimitMillis() == 0
@@ -69,9 +79,19 @@ public final class JobFacts {
         return status.getAllocatedMillis() != 0 ? status.getAllocatedMillis() : status.getStartedMillis();
     }
 
+    /** Returns the spec by which a job is placed. The tasks of a replica serve together, so they prefer one domain. */
+    public static JobSpec toPlace(Job job) {
+        return job.hasReplicaOf() && job.getSpec().getMaxDomains() == 0
+                ? job.getSpec().toBuilder().setMaxDomains(1).build()
+                : job.getSpec();
+    }
+
     /** Returns the part of a spec on which placement depends, without programs and policies. */
     public static JobSpec needs(JobSpec spec) {
-        JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
+        JobSpec.Builder needs = JobSpec.newBuilder()
+                .setType(spec.getType())
+                .setTopology(spec.getTopology())
+                .setMaxDomains(spec.getMaxDomains());
         if (JobTypes.effective(spec) != spec.getType()) {
             needs.getClassificationBuilder().setType(JobTypes.effective(spec));
         }

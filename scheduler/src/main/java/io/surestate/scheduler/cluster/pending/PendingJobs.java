@@ -142,7 +142,7 @@ public final class PendingJobs {
         RequestClass requests = classes.computeIfAbsent(
                 new RequestClass.Key(
                         job.getTenant(),
-                        shared(JobFacts.needs(job.getSpec())),
+                        shared(JobFacts.needs(JobFacts.toPlace(job))),
                         SuspectNodes.at(job, clusterMillis),
                         rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
                                 ? job.getSpec().getQos()
@@ -182,11 +182,12 @@ public final class PendingJobs {
                         entry.id(), entry.job(), entry.requests().request(tracker))
                 .in(entry.accounts().share(), tracker.rules().priority(entry.job()));
         // A job that fails with its time limit may still start with a lower one, so it is never skipped.
-        if (!groups || TimeLimits.canBeLowered(entry.job().getSpec())) {
-            queue.add(queued);
-        } else {
-            queue.add(queued, entry.limited());
-        }
+        boolean grouped = groups && !TimeLimits.canBeLowered(entry.job().getSpec());
+        queue.add(
+                queued,
+                grouped ? entry.limited() : JobQueue.NO_GROUP,
+                JobFacts.requiresDomain(entry.job().getSpec())
+                        || (entry.domainWait().isActive() && entry.gang(tracker).domainsMax() > 0));
     }
 
     /** Brings the queue to this state. A change of the job classes, of the settings or of the hung paths puts jobs into other classes. */

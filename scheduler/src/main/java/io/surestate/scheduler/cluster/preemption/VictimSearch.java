@@ -6,11 +6,12 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.usage.Bisection;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -28,7 +29,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the cheapest gangs whose preemption lets one job start at a given guarantee level. Single use.
+ * Finds the cheapest gangs whose preemption lets one job start at a given guarantee level, on the fewest domains. Single use.
  *
  * <p>The job outranks each victim by level, or by priority at the same level, and a running gang's rank never falls.
  * The ranks of the running gangs therefore only improve, which rules out cycles. A job of a preemptible class
@@ -45,6 +46,8 @@ final class VictimSearch {
     private final String tenant;
     private final NodeScope scope;
     private final int level;
+    /** Holds the gang as the probes place it. */
+    private PendingGang request;
 
     private record Solution(List<Victim> victims, GangPlacement placement) {}
 
@@ -61,6 +64,7 @@ final class VictimSearch {
         this.job = job;
         this.tenant = job.job().getTenant();
         this.level = level;
+        this.request = job.gang(tracker).smallest();
         this.scope = level == 0 ? scope : onGuaranteedDevices(scope);
     }
 
@@ -87,9 +91,11 @@ final class VictimSearch {
         Map<Integer, Optional<Solution>> probes = new LinkedHashMap<>();
         IntFunction<Optional<Solution>> cheapest =
                 count -> probes.computeIfAbsent(count, same -> probe(candidates.subList(0, count)));
+        request = job.gang(tracker).smallest();
         if (cheapest.apply(candidates.size()).isEmpty()) {
             return Optional.empty();
         }
+        keepClose(scheduler.lastDomains());
         int needed = Bisection.first(
                         level == 0 ? 1 : 0,
                         candidates.size() + 1,
@@ -100,6 +106,13 @@ final class VictimSearch {
                 .filter(solution -> level > 0 || !solution.victims().isEmpty())
                 .map(this::plan)
                 .filter(gang -> gang.getEvictionsCount() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
+    }
+
+    /** Limits the gang to the domains that it gets with all candidates gone. If it fits without victims, closeness is worth none. */
+    private void keepClose(int domains) {
+        if (domains > 0 && job.requests().places > 1 && probe(List.of()).isEmpty()) {
+            request = request.withDomainsMax(domains);
+        }
     }
 
     private boolean outranks(Victim victim) {
@@ -126,7 +139,7 @@ final class VictimSearch {
                 .flatMap(victim -> victim.allocations().stream())
                 .toList()));
         return new QuotaPlacer(scheduler, tracker)
-                .place(job.gang(tracker).smallest(), job.accounts(), usage, scope)
+                .place(request, job.accounts(), usage, scope)
                 .placement()
                 .filter(placement -> reachesLevel(placement, usage))
                 .map(placement -> new Solution(victims, placement));

@@ -10,6 +10,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.ArrayList;

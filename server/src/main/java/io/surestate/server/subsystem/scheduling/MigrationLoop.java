@@ -18,6 +18,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.view.PlacementViews;
@@ -219,7 +220,7 @@ public final class MigrationLoop implements Controller {
     private Optional<GangPlacement> elsewhere(
             StateView view, JobEntry entry, MigrationCandidate gang, GangPlacement.Builder move) {
         Job job = entry.job();
-        List<JobSpec> variants = view.state().accelerators().alternatives(job.getSpec());
+        List<JobSpec> variants = view.state().accelerators().alternatives(JobFacts.toPlace(job));
         PendingGang pending = new PendingGang(
                 job.getUid(),
                 job.getGeneration(),

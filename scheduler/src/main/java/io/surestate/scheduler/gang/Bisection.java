@@ -1,4 +1,4 @@
-package io.surestate.scheduler.cluster.usage;
+package io.surestate.scheduler.gang;
 
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;

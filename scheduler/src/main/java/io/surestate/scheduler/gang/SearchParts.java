@@ -1,0 +1,12 @@
+package io.surestate.scheduler.gang;
+
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.placer.Placer;
+
+/** These collaborators of a search stay valid until the indices of the nodes change. */
+record SearchParts(ClusterCapacity capacity, Placer placer, Fabric fabric, DomainChooser chooser) {
+    SearchParts(ClusterCapacity capacity, Placer placer, Fabric fabric) {
+        this(capacity, placer, fabric, new DomainChooser(capacity, fabric));
+    }
+}
