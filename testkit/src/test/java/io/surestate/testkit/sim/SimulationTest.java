@@ -66,7 +66,6 @@ class SimulationTest {
 
     @Test
     @Tag("simulation")
-    @Tag("smoke")
     void aSeedReplaysEventByEvent() {
         Simulation.Report first = report(3);
         assertThat(Seeds.run(3, directory)).isEqualTo(first);

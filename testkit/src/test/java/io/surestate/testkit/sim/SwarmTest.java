@@ -67,7 +67,6 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
-    @Tag("smoke")
     void nobodyHoldsMoreThanItsLimitsAndEveryAcceptedJobStarts() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, Integer.getInteger("limitSeeds", 4))

@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Test;
 
 /** What exporters and dashboards ask of Slurm's commands, on two nodes. */
 @Tag("slurm")
-@Tag("smoke")
 class DashboardCallsTest extends TwoNodeSlurm {
     @Override
     boolean needsHosts() {

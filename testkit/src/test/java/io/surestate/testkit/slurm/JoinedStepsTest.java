@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code srun --jobid} on two nodes, as launchers call it from a login host and from inside the job. */
 @Tag("slurm")
-@Tag("smoke")
 class JoinedStepsTest extends TwoNodeSlurm {
 
     private static final String JOB = "id=$(salloc -N2 --no-shell 2>&1 | sed -n 's/.*Granted job allocation //p')\n";

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code ssctl diff --replay} on the history of two nodes with two cores each. */
 @Tag("slurm")
-@Tag("smoke")
 class RehearsalTest extends TwoNodeSlurm {
     @Override
     boolean needsHosts() {

@@ -33,7 +33,6 @@ class StepRelayTest extends TwoNodeSlurm {
     }
 
     @Test
-    @Tag("smoke")
     void theStepsOfAFarmShareOneJvm() throws Exception {
         assertThat(batch(JOB + """
                 printf '#!/bin/sh\\necho "$*" >>%s/jvms; exec %s "$@"\\n' "$PWD" "$SSCTL" >counted; chmod +x counted
