@@ -9,6 +9,8 @@ import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.gang.GrowthRequest;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalInt;
@@ -56,10 +58,14 @@ final class GrowthRequests {
     private GrowthRequest tasks(TaskGroup group) {
         NavigableMap<Integer, String> members = members(group);
         members.tailMap(group.getCount()).clear();
+        BitSet running = new BitSet();
+        members.keySet().forEach(index -> running.set(GroupSize.slice(group, index)));
         List<Integer> open = IntStream.range(0, group.getCount())
                 .filter(index -> !members.containsKey(index))
-                .limit(Math.max(0, GroupSize.target(group) - members.size()))
                 .boxed()
+                // A slice that has lost tasks comes before an earlier one that has left.
+                .sorted(Comparator.comparing(index -> !running.get(GroupSize.slice(group, index))))
+                .limit(Math.max(0, GroupSize.target(group) - members.size()))
                 .toList();
         NodeSet ofGang = nodes(joined.stream().map(Joined::node).toList());
         return new GrowthRequest(

@@ -233,6 +233,9 @@ public final class FeatureLevels {
     /** A job, a class or the cluster can make gangs wait for one domain, and a gang records when it became eligible. */
     public static final int DOMAIN_WAIT = 12;
 
+    /** An elastic gang can shrink by domains and gives up broken slices, and a task takes the nearest spare. */
+    public static final int SHRINK_BY_DOMAIN = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

@@ -8,7 +8,10 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.query.ShrinkOrder;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** Removes tasks from an elastic gang that keeps running. */
 public final class ElasticMembership {
@@ -47,32 +50,54 @@ public final class ElasticMembership {
         edit.event(JobEventKind.JOB_EVENT_KIND_LEFT, over, reason);
         edit.job().setGeneration(edit.job().getGeneration() + 1);
         edit.status().setAttempt(attempt);
+        BrokenSlices.watch(txn, edit, over);
         edit.commit();
         txn.add(new Change.TaskArchived(over));
         return txn.put(Tasks.pending(over.getJobUid(), over.getGroup(), over.getIndex(), attempt)
                 .setReason(reason));
     }
 
-    /** Stops the highest tasks beyond the desired count; whole slices in a sliced group. */
-    public static void shrink(StateTransaction txn, JobEntry entry, TaskGroup group, String reason) {
+    /**
+     * Stops the tasks beyond the desired count, in whole slices.
+     *
+     * @param fewestDomains whether they leave in the {@link ShrinkOrder}, instead of the last ones
+     */
+    public static void shrink(
+            StateTransaction txn, JobEntry entry, TaskGroup group, boolean fewestDomains, String reason) {
         int size = Math.max(1, group.getTopology().getSliceTasks());
         List<Task> staying = staying(entry, group);
         List<Integer> slices =
                 staying.stream().map(task -> task.getIndex() / size).distinct().toList();
         int wanted = Math.min(slices.size(), GroupSize.target(group) / size);
-        List<Integer> last = slices.subList(wanted, slices.size());
+        List<Integer> surplus = fewestDomains
+                ? ShrinkOrder.of(txn.state(), group, nodes(entry, group)).subList(0, slices.size() - wanted)
+                : slices.subList(wanted, slices.size());
         for (Task task : staying) {
-            if (last.contains(task.getIndex() / size)) {
+            if (surplus.contains(task.getIndex() / size)) {
                 leave(txn, task, reason);
+                if (fewestDomains && group.getTopology().getSliceTasks() > 0) {
+                    SpareFailover.releaseOfSlice(txn, entry, task);
+                }
             }
         }
+    }
+
+    /** Returns the node of each task that stays, by its index. */
+    static NavigableMap<Integer, String> nodes(JobEntry entry, TaskGroup group) {
+        NavigableMap<Integer, String> nodes = new TreeMap<>();
+        staying(entry, group).forEach(task -> nodes.put(task.getIndex(), task.getNode()));
+        return nodes;
+    }
+
+    static boolean stays(Task task) {
+        return TaskTransitions.allowed(task.getState(), TaskState.TASK_STATE_STOPPING);
     }
 
     /** By index. */
     private static List<Task> staying(JobEntry entry, TaskGroup group) {
         return entry.tasks().stream()
                 .filter(task -> task.getGroup().equals(group.getName()))
-                .filter(task -> TaskTransitions.allowed(task.getState(), TaskState.TASK_STATE_STOPPING))
+                .filter(ElasticMembership::stays)
                 .toList();
     }
 

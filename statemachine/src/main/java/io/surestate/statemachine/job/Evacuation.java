@@ -34,7 +34,8 @@ public final class Evacuation {
         }
     }
 
-    private static boolean leave(StateTransaction txn, List<Task> tasks, String reason) {
+    /** Removes all of these tasks from their gang, or none if it cannot do without them. */
+    static boolean leave(StateTransaction txn, List<Task> tasks, String reason) {
         StateTransaction branch = txn.branch();
         for (Task task : tasks) {
             if (!ElasticMembership.canDoWithout(entry(branch, task.getJobUid()), task)) {

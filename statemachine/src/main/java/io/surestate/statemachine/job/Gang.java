@@ -86,7 +86,8 @@ public final class Gang {
         } else if (task.getState() == TaskState.TASK_STATE_FAILED) {
             FailedAttempts.taskFailed(txn, entry.job(), task, denied);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED && ElasticMembership.canDoWithout(entry, task)) {
-            SpareFailover.rejoin(txn, ElasticMembership.left(txn, task, Tasks.cut("lost: " + task.getReason())));
+            SpareFailover.rejoin(
+                    txn, ElasticMembership.left(txn, task, Tasks.cut("lost: " + task.getReason())), task.getNode());
         } else if (txn.hasLevel(FeatureLevels.NODE_HEALTH) && task.getProlog() == PrologResult.PROLOG_RESULT_FAILED) {
             FailedAttempts.prologFailed(txn, entry.job(), task);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED) {

@@ -186,7 +186,8 @@ public final class InPlaceRestart {
     }
 
     private static boolean useSpare(StateTransaction txn, JobEntry entry, Task task, Optional<Allocation> replaced) {
-        Optional<Allocation> spare = SpareFailover.spares(txn, entry, task)
+        Optional<Allocation> spare = SpareFailover.sparesNear(
+                        txn, entry, task, replaced.map(Allocation::getNode).orElse(task.getNode()))
                 .filter(one -> !isSuspect(entry.job(), one) && isUsable(txn, entry, one))
                 .findFirst();
         if (spare.isEmpty()) {

@@ -11,20 +11,21 @@ import io.surestate.statemachine.decision.FeatureLevels;
 /**
  * When a live job's timers are due, in cluster time. The first two depend on the wall clock.
  */
-public record JobTimers(long notBefore, long deadline, long timeLimit, long restart) {
+public record JobTimers(long notBefore, long deadline, long timeLimit, long restart, long brokenSlices) {
     public static final long NEVER = Long.MAX_VALUE;
 
     public static JobTimers of(Job job, ClusterMeta meta) {
         JobStatus status = job.getStatus();
         if (isEnding(job) || JobGates.isRemote(job)) {
-            return new JobTimers(NEVER, NEVER, NEVER, NEVER);
+            return new JobTimers(NEVER, NEVER, NEVER, NEVER, NEVER);
         }
         boolean limited = status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0;
         return new JobTimers(
                 status.getDeferred() ? job.getSpec().getNotBeforeMillis() - meta.getWallOffsetMillis() : NEVER,
                 deadline(job, meta),
                 limited ? status.getExpiresMillis() : NEVER,
-                InPlaceRestart.dueMillis(job));
+                InPlaceRestart.dueMillis(job),
+                BrokenSlices.dueMillis(job));
     }
 
     private static long deadline(Job job, ClusterMeta meta) {
@@ -53,6 +54,6 @@ public record JobTimers(long notBefore, long deadline, long timeLimit, long rest
     }
 
     public long earliest() {
-        return Math.min(Math.min(notBefore, restart), Math.min(deadline, timeLimit));
+        return Math.min(Math.min(notBefore, Math.min(restart, brokenSlices)), Math.min(deadline, timeLimit));
     }
 }

@@ -4,6 +4,7 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
@@ -20,6 +21,7 @@ import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
 import io.surestate.statemachine.state.value.Amounts;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -52,11 +54,11 @@ final class SpareFailover {
         return whole;
     }
 
-    /** The task joins the gang that lost it, if there is a spare for it. */
-    static void rejoin(StateTransaction txn, Task open) {
+    /** The task joins the gang that lost it, if there is a spare for it. It prefers one near this node. */
+    static void rejoin(StateTransaction txn, Task open, String near) {
         JobEntry entry = txn.state().job(open.getJobUid()).orElseThrow();
         StateTransaction branch = txn.branch();
-        Optional<Allocation> spare = spare(branch, entry, open);
+        Optional<Allocation> spare = spare(branch, entry, open, near);
         spare.ifPresent(allocation -> {
             take(branch, open, allocation);
             NodeEntry node = branch.state().node(allocation.getNode()).orElseThrow();
@@ -124,23 +126,50 @@ final class SpareFailover {
         if (task.getState() != TaskState.TASK_STATE_LOST && !isStopping(task)) {
             return false;
         }
-        Optional<Allocation> spare = spare(txn, entry, task);
+        Optional<Allocation> spare = spare(txn, entry, task, task.getNode());
         spare.ifPresent(allocation -> take(txn, task, allocation));
         return spare.filter(allocation -> nominate(txn, entry, task, allocation))
                 .isPresent();
     }
 
     /** A spare of the task's slice on a healthy node. */
-    private static Optional<Allocation> spare(StateTransaction txn, JobEntry entry, Task task) {
-        return spares(txn, entry, task)
+    private static Optional<Allocation> spare(StateTransaction txn, JobEntry entry, Task task, String near) {
+        return sparesNear(txn, entry, task, near)
                 .filter(allocation -> usable(txn, entry, allocation))
                 // Never pick a spare on the node being evacuated.
                 .filter(allocation -> !isStopping(task) || !allocation.getNode().equals(task.getNode()))
                 .findFirst();
     }
 
+    /** Returns the spares of the task's slice, beginning with those that share the most domains with a node, if that is known. */
+    static Stream<Allocation> sparesNear(StateTransaction txn, JobEntry entry, Task task, String node) {
+        List<Domain> own = txn.hasLevel(FeatureLevels.SHRINK_BY_DOMAIN) ? domains(txn, node) : List.of();
+        return spares(txn, entry, task)
+                .sorted(Comparator.comparingInt(spare -> -sharedLevels(own, domains(txn, spare.getNode()))));
+    }
+
+    private static List<Domain> domains(StateTransaction txn, String node) {
+        return txn.state()
+                .node(node)
+                .map(entry -> entry.node().getSpec().getDomainsList())
+                .orElse(List.of());
+    }
+
+    private static int sharedLevels(List<Domain> one, List<Domain> other) {
+        int levels = 0;
+        while (levels < Math.min(one.size(), other.size()) && one.get(levels).equals(other.get(levels))) {
+            levels++;
+        }
+        return levels;
+    }
+
+    /** Releases the spares of a slice that leaves with this task, since it may return in another domain. */
+    static void releaseOfSlice(StateTransaction txn, JobEntry entry, Task task) {
+        spares(txn, entry, task).toList().forEach(spare -> txn.release(spare, "its slice has left"));
+    }
+
     /** The spares of the task's slice. */
-    static Stream<Allocation> spares(StateTransaction txn, JobEntry entry, Task task) {
+    private static Stream<Allocation> spares(StateTransaction txn, JobEntry entry, Task task) {
         TaskGroup group = entry.group(task.getGroup()).orElseThrow();
         return txn.state().sparesOf(task.getJobUid()).stream()
                 .filter(allocation -> allocation.getTask().getGroup().equals(task.getGroup()))

@@ -105,13 +105,14 @@ final class SimClient {
                 done -> {});
     }
 
-    void resize(String uid, int count) {
+    void resize(String uid, int count, boolean fewestDomains) {
         ask(
                 Envelope.newBuilder()
                         .setResizeJob(ResizeJob.newBuilder()
                                 .setTenant(Authorizer.DEFAULT_TENANT)
                                 .setJob(uid)
-                                .setCount(count)),
+                                .setCount(count)
+                                .setFewestDomains(fewestDomains)),
                 done -> {});
     }
 

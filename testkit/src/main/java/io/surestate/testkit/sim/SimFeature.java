@@ -36,6 +36,6 @@ public enum SimFeature {
     CLASS_LIMITS,
     /** Some jobs forbid a second start, others roll back to earlier checkpoints, and the exits of tasks outlast a reboot. */
     RERUNS,
-    /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes. */
-    DOMAIN_WAITS
+    /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes, and shrink by domains. */
+    FEW_DOMAINS
 }

@@ -64,7 +64,7 @@ final class SimWorkload {
         job = settings.has(SimFeature.JOB_CLASSES) ? SimClasses.classed(job, random) : job;
         job = world.budgets().varied(job);
         job = settings.has(SimFeature.RERUNS) ? SimReruns.varied(job, random) : job;
-        job = settings.has(SimFeature.DOMAIN_WAITS) ? SimJobs.waitingForDomain(job) : job;
+        job = settings.has(SimFeature.FEW_DOMAINS) ? SimJobs.waitingForDomain(job) : job;
         return licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(job) : job;
     }
 
@@ -101,7 +101,7 @@ final class SimWorkload {
             TaskGroup group = job.getSpec().getGroups(0);
             int count = GroupSize.min(group) + world.random().nextInt(group.getCount() - GroupSize.min(group) + 1);
             world.events().note("resize " + job.getUid());
-            world.client().resize(job.getUid(), count);
+            world.client().resize(job.getUid(), count, world.settings().has(SimFeature.FEW_DOMAINS));
         }
     }
 

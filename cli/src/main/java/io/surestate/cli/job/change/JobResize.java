@@ -6,10 +6,12 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ResizeJobRequest;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.statemachine.decision.FeatureLevels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,6 +48,12 @@ public final class JobResize extends ClusterCommand {
             description = "Require the job to be at this generation. Default: any.")
     private long generation;
 
+    @Option(
+            names = "--fewest-domains",
+            description =
+                    "Stop first the tasks in the domains where the group has the fewest, whatever their index. Its first task stays.")
+    private boolean fewestDomains;
+
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -55,11 +63,15 @@ public final class JobResize extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        if (fewestDomains) {
+            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SHRINK_BY_DOMAIN, "for --fewest-domains");
+        }
         ResizeJobRequest request = ResizeJobRequest.newBuilder()
                 .setHeader(session.header(mutation.requestId()))
                 .setJob(job)
                 .setGroup(group)
                 .setCount(count)
+                .setFewestDomains(fewestDomains)
                 .setExpectedGeneration(generation)
                 .build();
         Job answered = session.call(JobsGrpc.getResizeJobMethod(), request).getJob();

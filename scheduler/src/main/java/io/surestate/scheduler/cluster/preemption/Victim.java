@@ -16,12 +16,15 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.query.ShrinkOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -88,7 +91,7 @@ record Victim(Job job, List<Allocation> allocations, Quantities usage, int level
     }
 
     /**
-     * Splits an elastic gang into the slices that it can do without, the last one first, followed by the rest. Any
+     * Splits an elastic gang into the slices that it can do without, in their {@link ShrinkOrder}, followed by the rest. Any
      * other gang stays whole.
      */
     List<Victim> inParts(UsageTracker tracker) {
@@ -103,8 +106,14 @@ record Victim(Job job, List<Allocation> allocations, Quantities usage, int level
                     .filter(one -> one.getState() == AllocationState.ALLOCATION_STATE_BOUND)
                     .forEach(one -> slices.computeIfAbsent(one.getTask().getIndex() / size, first -> new ArrayList<>())
                             .add(one));
+            NavigableMap<Integer, String> nodes = new TreeMap<>();
+            slices.values()
+                    .forEach(slice ->
+                            slice.forEach(one -> nodes.put(one.getTask().getIndex(), one.getNode())));
+            Iterator<Integer> order =
+                    ShrinkOrder.of(tracker.state(), group, nodes).iterator();
             while (slices.size() * size > GroupSize.min(group)) {
-                List<Allocation> slice = slices.pollLastEntry().getValue();
+                List<Allocation> slice = Objects.requireNonNull(slices.remove(order.next()));
                 slice.forEach(one -> surplus.add(one.getId()));
                 parts.add(part(tracker, slice, 0));
             }

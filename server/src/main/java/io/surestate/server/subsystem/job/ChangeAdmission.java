@@ -149,6 +149,9 @@ final class ChangeAdmission {
                             FeatureLevels.ELEMENT_CHANGES,
                             NeededLevel.ofPatch(command.getAmendJob().getChanges())));
         }
+        if (command.getResizeJob().getFewestDomains()) {
+            return Problems.belowLevel(view, FeatureLevels.SHRINK_BY_DOMAIN);
+        }
         if (command.getRequeueJob().hasFromStep()) {
             return Problems.belowLevel(view, FeatureLevels.ROLLBACKS);
         }

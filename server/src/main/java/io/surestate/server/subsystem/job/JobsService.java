@@ -211,6 +211,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                                     .setJob(target.job())
                                     .setGroup(request.getGroup())
                                     .setCount(request.getCount())
+                                    .setFewestDomains(request.getFewestDomains())
                                     .setExpectedGeneration(request.getExpectedGeneration())),
                     done -> ResizeJobResponse.newBuilder()
                             .setJob(done.outcome().getJob())

@@ -14,6 +14,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.ArrayThrottle;
+import io.surestate.statemachine.job.BrokenSlices;
 import io.surestate.statemachine.job.FailedAttempts;
 import io.surestate.statemachine.job.Gang;
 import io.surestate.statemachine.job.InPlaceRestart;
@@ -60,6 +61,8 @@ public final class ReconcileJobsHandler {
                     JobTimers.hasYetToStart(job) ? "did not start in time for its deadline" : "deadline exceeded");
         } else if (timers.restart() <= txn.timeMillis()) {
             InPlaceRestart.timeIsUp(txn, job);
+        } else if (timers.brokenSlices() <= txn.timeMillis()) {
+            BrokenSlices.timeIsUp(txn, job);
         } else if (!found.getUnsatisfiable().isEmpty() && isCurrent(txn, job, found) && !keepsPending(txn, job)) {
             Job.Builder doomed = job.toBuilder();
             doomed.getStatusBuilder().setEndCause(EndCause.END_CAUSE_DEPENDENCY);

@@ -9,6 +9,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ResizeJob;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.ElasticMembership;
@@ -37,7 +38,7 @@ public final class ResizeJobHandler {
                 .or(() -> phaseProblem(entry.job()))
                 .or(() -> groupProblem(entry.job(), group, command.getGroup()))
                 .or(() -> countProblem(group.orElseThrow(), command.getCount()))
-                .orElseGet(() -> resize(txn, entry, group.orElseThrow(), command.getCount()));
+                .orElseGet(() -> resize(txn, entry, group.orElseThrow(), command));
     }
 
     private static Optional<TaskGroup> meant(Job job, String name) {
@@ -91,7 +92,8 @@ public final class ResizeJobHandler {
                                 + (slice == 1 ? "" : ", whole slices of " + slice)));
     }
 
-    private static Outcome resize(StateTransaction txn, JobEntry entry, TaskGroup group, int count) {
+    private static Outcome resize(StateTransaction txn, JobEntry entry, TaskGroup group, ResizeJob command) {
+        int count = command.getCount();
         Job job = entry.job();
         if (GroupSize.target(group) == count) {
             return Outcomes.job(job);
@@ -115,7 +117,12 @@ public final class ResizeJobHandler {
         edit.commit();
         JobEntry now = txn.state().job(job.getUid()).orElseThrow();
         if (now.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING) {
-            ElasticMembership.shrink(txn, now, resized, "the gang becomes smaller");
+            ElasticMembership.shrink(
+                    txn,
+                    now,
+                    resized,
+                    command.getFewestDomains() && txn.hasLevel(FeatureLevels.SHRINK_BY_DOMAIN),
+                    "the gang becomes smaller");
         }
         return Outcomes.job(txn.state().job(job.getUid()).orElseThrow().job());
     }

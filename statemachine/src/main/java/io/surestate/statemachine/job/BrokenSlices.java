@@ -1,0 +1,108 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.query.ShrinkOrder;
+import io.surestate.statemachine.state.value.JobState;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Handles the slices of a running elastic gang that have lost tasks. The scheduler gets some time to replace those in the slice's
+ * domain. Then the rest of the slice leaves, so that it can join again as a whole in any domain.
+ */
+public final class BrokenSlices {
+    private BrokenSlices() {}
+
+    /** Begins the wait if the slice of this task runs on without it. An external scheduler keeps its slices itself. */
+    static void watch(StateTransaction txn, JobEdit edit, Task gone) {
+        JobEntry entry = entry(txn, gone.getJobUid());
+        TaskGroup group = entry.group(gone.getGroup()).orElseThrow();
+        if (txn.hasLevel(FeatureLevels.SHRINK_BY_DOMAIN)
+                && group.getTopology().getSliceTasks() > 1
+                && entry.job().getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)
+                && tasks(entry, group, GroupSize.slice(group, gone.getIndex())).anyMatch(ElasticMembership::stays)) {
+            edit.status().setSliceWaitUntilMillis(txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX);
+        }
+    }
+
+    /** Returns when the wait ends. */
+    static long dueMillis(Job job) {
+        long until = job.getStatus().getSliceWaitUntilMillis();
+        return until != 0 && JobState.of(job) == JobState.RUNNING ? until : JobTimers.NEVER;
+    }
+
+    /** Ends the wait. Another one begins if a broken slice has to stay, since the gang may yet grow. */
+    public static void timeIsUp(StateTransaction txn, Job job) {
+        boolean remains = false;
+        for (TaskGroup group : job.getSpec().getGroupsList()) {
+            if (GroupSize.elastic(group) && group.getTopology().getSliceTasks() > 1) {
+                remains |= !resolve(txn, job.getUid(), group);
+            }
+        }
+        JobEdit edit = new JobEdit(txn, entry(txn, job.getUid()).job());
+        edit.status().setSliceWaitUntilMillis(remains ? txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX : 0);
+        edit.commit();
+    }
+
+    /** Completes the group's broken slices from their spares or removes them, and returns whether none is left. */
+    private static boolean resolve(StateTransaction txn, String uid, TaskGroup group) {
+        NavigableMap<Integer, String> nodes = ElasticMembership.nodes(entry(txn, uid), group);
+        boolean severalDomains = nodes.values().stream()
+                        .map(node -> ShrinkOrder.domain(txn.state(), group, node))
+                        .distinct()
+                        .count()
+                > 1;
+        boolean resolved = true;
+        for (int slice : ShrinkOrder.of(txn.state(), group, nodes)) {
+            if (severalDomains && entry(txn, uid).count(TaskState.TASK_STATE_SUCCEEDED) == 0) {
+                missing(txn, uid, group, slice).forEach(task -> SpareFailover.rejoin(txn, task, ""));
+            }
+            if (!missing(txn, uid, group, slice).isEmpty()) {
+                // The other tasks meet at the first one, and might not survive it.
+                resolved &= severalDomains
+                        && slice != GroupSize.slice(group, nodes.firstKey())
+                        && remove(txn, uid, group, slice);
+            }
+        }
+        return resolved;
+    }
+
+    private static boolean remove(StateTransaction txn, String uid, TaskGroup group, int slice) {
+        List<Task> rest = tasks(entry(txn, uid), group, slice)
+                .filter(ElasticMembership::stays)
+                .toList();
+        boolean left = Evacuation.leave(txn, rest, "its slice has lost a task");
+        if (left) {
+            SpareFailover.releaseOfSlice(txn, entry(txn, uid), rest.get(0));
+        }
+        return left;
+    }
+
+    private static List<Task> missing(StateTransaction txn, String uid, TaskGroup group, int slice) {
+        return tasks(entry(txn, uid), group, slice)
+                .filter(task -> task.getState() == TaskState.TASK_STATE_PENDING)
+                .toList();
+    }
+
+    private static Stream<Task> tasks(JobEntry entry, TaskGroup group, int slice) {
+        int size = group.getTopology().getSliceTasks();
+        return IntStream.range(slice * size, (slice + 1) * size)
+                .boxed()
+                .flatMap(index -> entry.task(group.getName(), index).stream());
+    }
+
+    private static JobEntry entry(StateTransaction txn, String uid) {
+        return txn.state().job(uid).orElseThrow();
+    }
+}
