@@ -1,7 +1,6 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobGates;
-import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
@@ -28,7 +27,6 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
-import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.tenant.DecayedUsage;
@@ -210,12 +208,7 @@ public final class ClusterQueue {
             }
         }
         delayed.takeDue(now).forEach(this::reload);
-        List<String> relaxed = pending.endDomainWaits(now);
-        changed |= !relaxed.isEmpty();
-        if (head.filter(reserved -> relaxed.contains(reserved.job().getUid())).isPresent()) {
-            // Other nodes may now give it an earlier start.
-            tracker.released();
-        }
+        changed |= pending.endDomainWaits(now, head.map(BackfillReservation::job));
     }
 
     /** Takes the latest version of a job that is new, changed or finished. */
@@ -479,15 +472,7 @@ public final class ClusterQueue {
 
     /** Returns a job's expected run time in milliseconds, if it is known. */
     public OptionalLong predict(Job job) {
-        return predict(history, job);
-    }
-
-    public static OptionalLong predict(RunHistory history, Job job) {
-        long predicted =
-                history.predict(QueueOrder.AREA_LEARNED.prediction(), JobFacts.queued(0, job, Quantities.ZERO));
-        return predicted < QueuedJob.UNLIMITED && !JobTypes.isService(job)
-                ? OptionalLong.of(predicted)
-                : OptionalLong.empty();
+        return JobFacts.predict(history, job);
     }
 
     /** Lists the first {@code limit} of the selected jobs. */

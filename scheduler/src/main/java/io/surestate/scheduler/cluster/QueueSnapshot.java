@@ -6,6 +6,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.QuotaAccounts;
@@ -67,7 +68,7 @@ public record QueueSnapshot(
 
     /** Returns a job's expected run time in milliseconds, if it is known. */
     public OptionalLong predict(Job job) {
-        return ClusterQueue.predict(history, job);
+        return JobFacts.predict(history, job);
     }
 
     /** Returns the tenants that have recent usage, but were not created and have no jobs. */

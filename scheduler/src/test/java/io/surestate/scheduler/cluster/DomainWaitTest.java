@@ -14,8 +14,10 @@ import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.estimate.Explainer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,7 +49,7 @@ class DomainWaitTest {
 
     private void run(String name, int tasks, Consumer<JobSpec.Builder> fields) {
         Job.Builder job = job("t", name, tasks, 1, 10 * HOUR);
-        fields.accept(job.getSpecBuilder().setType(JobType.JOB_TYPE_AI_TRAINING));
+        fields.accept(job.getSpecBuilder());
         cluster.run(job);
     }
 
@@ -213,5 +215,31 @@ class DomainWaitTest {
         run("other", 3, spec -> {});
         assertThat(cluster.runningNames()).containsExactly("gang");
         assertThat(cluster.reason("other")).doesNotContain("domain");
+    }
+
+    @Test
+    void aGangThatIsOnlyRecognizedAsAServiceWaits() {
+        clusterWait(HOUR);
+        run("gang", 3, spec -> spec.getClassificationBuilder().setType(JobType.JOB_TYPE_SERVICE));
+        assertThat(cluster.waitReason("gang")).isEqualTo("DOMAIN_WAIT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 0", "2, 1"})
+    void itStartsSmallerOrWithoutSparesToStayInOneRack(int tasks, int spares) {
+        List<Plan> plans = new ArrayList<>();
+        cluster.observer = plans::add;
+        run(
+                "gang",
+                tasks,
+                spec -> spec.setDomainWaitMillis(HOUR)
+                        .getGroupsBuilder(0)
+                        .setMinCount(2)
+                        .setSpares(spares));
+        assertThat(plans.get(0).getGangs(0).getPlacementsList().stream()
+                        .filter(task -> task.getIndex() < tasks)
+                        .map(task -> task.getNode().charAt(0))
+                        .distinct())
+                .hasSize(1);
     }
 }

@@ -20,7 +20,9 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.learning.JobKind;
+import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -166,5 +168,13 @@ public final class JobFacts {
                         || reader.getTenant().equals(other.getTenant())
                 ? "job " + other.getName()
                 : "a job of another tenant";
+    }
+
+    /** Returns a job's expected run time in milliseconds, if it is known. */
+    public static OptionalLong predict(RunHistory history, Job job) {
+        long predicted = history.predict(QueueOrder.AREA_LEARNED.prediction(), queued(0, job, Quantities.ZERO));
+        return predicted < QueuedJob.UNLIMITED && !JobTypes.isService(job)
+                ? OptionalLong.of(predicted)
+                : OptionalLong.empty();
     }
 }

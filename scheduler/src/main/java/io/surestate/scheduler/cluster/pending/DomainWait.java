@@ -9,10 +9,10 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
-import io.surestate.scheduler.rule.Weights;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import java.time.Instant;
+import java.util.stream.Stream;
 
 /**
  * A queued job's wait for few domains. It follows from the replicated state, so a new leader finds the same.
@@ -49,9 +49,13 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
                 job.getStatus().getNotBeforeMillis());
     }
 
+    /** A type that was only recognized is no request to be apart. */
     private static boolean isApart(ClusterMeta meta, Job job) {
-        Weights weights = Rules.of(meta.getRulesList()).of(JobTypes.effective(job.getSpec()));
-        return (weights.counts(Rule.APART) && !weights.counts(Rule.NEAR) && !job.hasReplicaOf())
+        Rules rules = Rules.of(meta.getRulesList());
+        boolean byRule = Stream.of(job.getSpec().getType(), JobTypes.effective(job.getSpec()))
+                .map(rules::of)
+                .allMatch(weights -> weights.counts(Rule.APART) && !weights.counts(Rule.NEAR));
+        return (byRule && !job.hasReplicaOf())
                 || job.getSpec().getGroupsList().stream()
                         .map(group -> group.getTopology().getSpread())
                         .anyMatch(level -> !level.isEmpty() && !level.equals(Fabric.NODE));

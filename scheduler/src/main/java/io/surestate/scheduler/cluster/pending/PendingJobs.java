@@ -15,7 +15,6 @@ import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -215,13 +214,21 @@ public final class PendingJobs {
                 : byDomainWait.first().domainWait().endMillis();
     }
 
-    /** Moves the jobs whose wait for few domains is over to other classes, and returns their uids. */
-    public List<String> endDomainWaits(long clusterMillis) {
-        List<String> ended = new ArrayList<>();
+    /**
+     * Moves the jobs whose wait for few domains is over to other classes, and returns whether there were any.
+     *
+     * @param head the job that has the backfill reservation
+     */
+    public boolean endDomainWaits(long clusterMillis, Optional<Job> head) {
+        boolean ended = false;
         while (!byDomainWait.isEmpty() && nextDomainWaitEndMillis() <= clusterMillis) {
             String uid = byDomainWait.first().job().getUid();
             put(named(uid).orElseThrow().job(), clusterMillis);
-            ended.add(uid);
+            ended = true;
+            if (head.filter(job -> job.getUid().equals(uid)).isPresent()) {
+                // Other nodes may now give it an earlier start.
+                tracker.released();
+            }
         }
         return ended;
     }

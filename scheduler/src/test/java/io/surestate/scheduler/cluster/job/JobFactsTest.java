@@ -6,7 +6,6 @@ import io.surestate.api.Names;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.learning.JobKind;
 import io.surestate.scheduler.queue.RunHistory;
 import java.util.List;
@@ -40,8 +39,8 @@ class JobFactsTest {
         learn(history, job("short", "train"), LIMIT_MILLIS / 8);
         learn(history, job("long", "train"), LIMIT_MILLIS / 2);
 
-        assertThat(ClusterQueue.predict(history, job("short", "other"))).hasValue(LIMIT_MILLIS / 8);
-        assertThat(ClusterQueue.predict(history, job("long", "other"))).hasValue(LIMIT_MILLIS / 2);
+        assertThat(JobFacts.predict(history, job("short", "other"))).hasValue(LIMIT_MILLIS / 8);
+        assertThat(JobFacts.predict(history, job("long", "other"))).hasValue(LIMIT_MILLIS / 2);
     }
 
     @Test
