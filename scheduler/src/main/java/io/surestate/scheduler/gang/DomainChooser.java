@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -186,11 +185,10 @@ final class DomainChooser {
         if (depth == search.outer().size() || rooms.size() == search.domains()) {
             return ranked(split(rooms, search), search);
         }
-        Map<Integer, List<DomainRoom>> parts = rooms.stream()
-                .collect(Collectors.groupingBy(
-                        room -> fabric.domainOf(search.outer().get(depth), room.node()),
-                        TreeMap::new,
-                        Collectors.toList()));
+        Map<Integer, List<DomainRoom>> parts = new TreeMap<>();
+        rooms.forEach(room -> parts.computeIfAbsent(
+                        fabric.domainOf(search.outer().get(depth), room.node()), first -> new ArrayList<>())
+                .add(room));
         Optional<Choice> inOne = parts.values().stream()
                 .filter(part -> suffice(part, search))
                 .map(part -> below(depth + 1, part, search))

@@ -8,7 +8,9 @@ import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Places all tasks and spares of one group on a set of candidate nodes, or none. Groups without topology constraints
@@ -160,11 +162,22 @@ final class GroupSearch {
         return placements;
     }
 
+    /** An elastic group loses its last ranks first, so these lie in the domains where it has least. */
+    private void sort(List<ScoredPlacement> placements) {
+        String level = group.topology().getSliceTasks() > 0 ? group.topology().getSliceLevel() : Fabric.LEAF;
+        Map<Integer, Integer> sizes = new TreeMap<>();
+        if (group.fewest() < group.count()) {
+            placements.forEach(one -> sizes.merge(fabric.domainOf(level, one.node()), 1, Integer::sum));
+        }
+        placements.sort(Comparator.comparingInt(
+                        (ScoredPlacement one) -> -sizes.getOrDefault(fabric.domainOf(level, one.node()), 0))
+                .thenComparingInt(one -> fabric.rank(one.node())));
+    }
+
     private List<TaskPlacement> ranked(List<ScoredPlacement> placements) {
         List<ScoredPlacement> ordered = new ArrayList<>(placements);
         // Without slices, the spares are those that were placed last.
-        ordered.subList(0, group.topology().getSliceTasks() > 0 ? ordered.size() : group.count())
-                .sort(Comparator.comparingInt(placement -> fabric.rank(placement.node())));
+        sort(ordered.subList(0, group.topology().getSliceTasks() > 0 ? ordered.size() : group.count()));
         // The last ranks of each slice are its spares; the slices of one domain are adjacent.
         int size = group.slice();
         int together = size + group.spares();

@@ -10,8 +10,8 @@ import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -120,28 +120,25 @@ public final class GrowthSearch {
         int size = request.topology().getSliceTasks();
         String level = request.topology().getSliceLevel();
         List<Integer> whole = new ArrayList<>();
-        request.open().stream()
-                .collect(Collectors.groupingBy(index -> index / size, TreeMap::new, Collectors.toList()))
-                .forEach((slice, open) -> {
-                    NodeSet present =
-                            nodes(request.joined().subMap(slice * size, (slice + 1) * size).values().stream());
-                    if (open.size() == size) {
-                        whole.addAll(open);
-                    } else if (fabric.domains(level, present).size() == 1) {
-                        NodeSet inside = fillable(
-                                domains.nodes(), fabric.around(level, present).filter(scope::contains), open.size());
-                        assign(
-                                request,
-                                open,
-                                domains.fill(
-                                        domains.rooms(level, inside, open.size()),
-                                        level,
-                                        open.size(),
-                                        open.size(),
-                                        present),
-                                tasks);
-                    }
-                });
+        Map<Integer, List<Integer>> bySlice = new TreeMap<>();
+        request.open()
+                .forEach(index -> bySlice.computeIfAbsent(index / size, first -> new ArrayList<>())
+                        .add(index));
+        bySlice.forEach((slice, open) -> {
+            NodeSet present = nodes(request.joined().subMap(slice * size, (slice + 1) * size).values().stream());
+            if (open.size() == size) {
+                whole.addAll(open);
+            } else if (fabric.domains(level, present).size() == 1) {
+                NodeSet inside =
+                        fillable(domains.nodes(), fabric.around(level, present).filter(scope::contains), open.size());
+                assign(
+                        request,
+                        open,
+                        domains.fill(
+                                domains.rooms(level, inside, open.size()), level, open.size(), open.size(), present),
+                        tasks);
+            }
+        });
         List<DomainRoom> rooms = domains.rooms(level, fillable(domains.nodes(), scope, size), size);
         assign(request, whole, domains.fill(rooms, level, size, whole.size(), request.gangNodes()), tasks);
     }

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the scheduler's view from the cluster state. */
@@ -198,10 +197,11 @@ public final class PlacementViews {
                 .forEach(allocation -> allocations
                         .computeIfAbsent(allocation.getNode(), any -> new ArrayList<>())
                         .add(allocation));
-        Set<List<Domain>> own = allocations.keySet().stream()
+        Set<List<Domain>> own = new LinkedHashSet<>();
+        allocations.keySet().stream()
                 .map(name -> state.node(name).orElseThrow().node().getSpec().getDomainsList())
                 .filter(path -> !path.isEmpty())
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+                .forEach(own::add);
         return new PlacementView(
                 state.revision(),
                 state.nodes().stream()

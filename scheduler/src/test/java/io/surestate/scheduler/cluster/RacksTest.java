@@ -198,6 +198,14 @@ class RacksTest {
         assertThat(where("gang")).isEqualTo("aaaaaaaadddd");
     }
 
+    @Test
+    void theRanksThatAnElasticGangLosesFirstLieInItsSmallestParts() {
+        racks("128");
+        Job.Builder job = gang(11);
+        group(job).setMinCount(2);
+        assertThat(run(job)).isEqualTo("ccccccccbba");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 7})
     void aReplacementJoinsTheRanksBesideIt(int rank) {
