@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster runs in the foreground, and is stopped and started again as somebody at a terminal does. */
 @Tag("packaging")
@@ -64,6 +66,22 @@ class DevIT {
                 shell.run("./ssctl job run --pool fake --count 3 --gpus 8 --env FAKE_RUN_MILLIS=1 --wait -- true", 120);
         assertThat(ran.exit()).as(ran.output()).isZero();
         assertThat(shell.run("./ssctl get pool fake -o yaml", 60).output()).containsPattern("off\"?: 17");
+        interrupt(shell, dev);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2xnvl72, gpu:4, 'fake-[00000-00015,00018-00033]'", "1xcloudmatrix384, npu:16, fake-[00000-00031]"})
+    void segmentsRunOnSimulatedSupernodes(String nodes, String devices, String expected)
+            throws IOException, InterruptedException {
+        int port = ServerPorts.take();
+        Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port, "FAKE_RUN_MILLIS", "1"));
+        Shell.Running dev = startDev(shell, "--port " + port + " --fake-nodes " + nodes, "simulated nodes are ready");
+        Shell.Result ran =
+                shell.run("./ssctl slurm sbatch --wait -N 32 --segment 16 --gres " + devices + " --wrap true", 120);
+        assertThat(ran.exit()).as(ran.output()).isZero();
+        assertThat(ran.output()).doesNotContain("ignored");
+        assertThat(shell.run("./ssctl slurm sacct -X -n -P -o NodeList", 60).output())
+                .contains(expected);
         interrupt(shell, dev);
     }
 

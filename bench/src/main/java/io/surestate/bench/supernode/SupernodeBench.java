@@ -96,15 +96,24 @@ public final class SupernodeBench implements Runnable {
             description = "Unit of the synthetic mix's arrivals and run times. Default: 900.")
     private int tickSeconds = 900;
 
+    /** The script bench/supernodes-live starts a cluster and sets this. */
+    @Option(names = "--sbatch", hidden = true)
+    private boolean sbatch;
+
     @Override
     public void run() {
         List<Row> rows = rows();
-        print("Scenario", Stream.of(Figure.values()).map(figure -> figure.heading));
-        print("---", Stream.of(Figure.values()).map(figure -> "---"));
+        print("Scenario", figures().map(figure -> figure.heading));
+        print("---", figures().map(figure -> "---"));
         for (Row row : rows) {
             List<Packing> runs = seeds.stream().map(seed -> play(row, seed)).toList();
-            print(row.name(), Stream.of(Figure.values()).map(figure -> mean(figure, runs)));
+            print(row.name(), figures().map(figure -> mean(figure, runs)));
         }
+    }
+
+    /** What was possible for a gang depends on the order of starts, which squeue does not show. */
+    private Stream<Figure> figures() {
+        return Stream.of(Figure.values()).filter(figure -> !sbatch || figure != Figure.OVER_POSSIBLE);
     }
 
     private Packing play(Row row, long seed) {
@@ -112,7 +121,9 @@ public final class SupernodeBench implements Runnable {
         long end = hours == 0
                 ? mix.endMillis()
                 : mix.warmUpMillis() + Duration.ofHours(hours).toMillis();
-        return new VirtualRun(row.scenario(), mix, seed).play(end);
+        return sbatch
+                ? new SbatchRun(row.scenario().racks(), mix).play(end)
+                : new VirtualRun(row.scenario(), mix, seed).play(end);
     }
 
     /** Checks all arguments before the first run. */
