@@ -177,12 +177,12 @@ public final class ClusterCapacity {
     }
 
     /** Returns whether the change log still has every change after this {@link #changeCount}. */
-    public boolean remembers(long since) {
+    private boolean remembers(long since) {
         return changeCount - since <= CHANGES_KEPT;
     }
 
     /** Returns the node of a logged change, or -1 if that node changed again later. */
-    public int changedNode(long change) {
+    private int changedNode(long change) {
         int node = changeLog[(int) (change % CHANGES_KEPT)];
         return lastChanges[node] == change + 1 ? node : -1;
     }

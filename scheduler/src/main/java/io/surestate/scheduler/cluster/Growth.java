@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.GroupSize;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -15,6 +16,7 @@ import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -28,8 +30,10 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.PendingJob;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -85,7 +89,12 @@ final class Growth {
                             .orElse(Reserved.NOTHING));
             QuotaAccounts accounts = tracker.rules().accounts(job);
             new QuotaPlacer(scheduler, tracker)
-                    .place(gang(state, entry), accounts, usage, tracker.imex().narrowForGrowth(state, entry, scope))
+                    .place(
+                            gang(state, entry),
+                            accounts,
+                            usage,
+                            tracker.imex()
+                                    .narrowForGrowth(state, entry, withinDomainWait(entry, scope, calendar.now())))
                     .placement()
                     .ifPresent(placement -> {
                         usage.add(accounts, tracker.held(placement), 1, 0);
@@ -93,6 +102,27 @@ final class Growth {
                     });
         }
         return grown;
+    }
+
+    /** A gang that started small in order to be on few domains enters no further one until its wait is over. */
+    private NodeScope withinDomainWait(JobEntry entry, NodeScope scope, long now) {
+        ClusterState state = tracker.state();
+        Job job = entry.job();
+        DomainWait wait = DomainWait.of(state, job, now - state.meta().getWallOffsetMillis());
+        if (!wait.isActive()) {
+            return scope;
+        }
+        PendingGang whole = new PendingGang(
+                job.getUid(), 1, 1, state.accelerators().alternatives(JobFacts.needs(job.getSpec())), List.of(), true);
+        int domainsMax = tracker.fewestDomains().limit(whole, wait.domains()).domainsMax();
+        Set<List<Domain>> own = new LinkedHashSet<>();
+        JobFacts.allocations(state, entry)
+                .forEach(held -> own.add(tracker.spec(held.getNode()).getDomainsList()));
+        if (domainsMax == 0 || own.size() < domainsMax) {
+            return scope;
+        }
+        wakeAt = Math.min(wakeAt, wait.endTimestamp());
+        return scope.filter(node -> own.contains(tracker.spec(node).getDomainsList()));
     }
 
     private List<JobEntry> next(long now) {

@@ -180,6 +180,9 @@ final class Explanation {
         long slices = fabric.domains(group.topology().getSliceLevel(), scope).stream()
                 .mapToLong(domain -> count.in(domain.nodes()) / size)
                 .sum();
+        if (slices >= group.count() / size) {
+            return Optional.empty();
+        }
         return Optional.of(slices + " of " + group.count() / size + " slices of " + size + " tasks fit, each in one "
                 + group.topology().getSliceLevel());
     }

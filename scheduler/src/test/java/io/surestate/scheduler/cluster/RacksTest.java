@@ -206,6 +206,28 @@ class RacksTest {
         assertThat(run(job)).isEqualTo("ccccccccbba");
     }
 
+    @Test
+    void anElasticGangLeavesItsRackOnlyAfterItsWait() {
+        racks("34");
+        Job.Builder job = gang(8);
+        group(job).setMinCount(2);
+        job.getSpecBuilder().setDomainWaitMillis(HOUR);
+        assertThat(run(job)).isEqualTo("bbbb");
+        finish("b7");
+        assertThat(where("gang")).isEqualTo("bbbbb");
+        cluster.pass(HOUR);
+        assertThat(where("gang")).isEqualTo("bbbbbaaa");
+    }
+
+    @Test
+    void slicesThatFitAloneAreNotBlamedWhenTheGroupsDoNotFitTogether() {
+        racks("84");
+        Job.Builder job = sliced(gang(5), 5);
+        job.getSpecBuilder().addGroups(group(sliced(gang(6), 6)).setName("other"));
+        cluster.run(job);
+        assertThat(cluster.reason("gang")).contains("each group fits, but all 2 together do not");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 7})
     void aReplacementJoinsTheRanksBesideIt(int rank) {

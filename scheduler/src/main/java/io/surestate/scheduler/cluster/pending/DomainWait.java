@@ -41,7 +41,7 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
                 : new DomainWait(Math.max(1, spec.getMaxDomains()), end, end + meta.getWallOffsetMillis());
     }
 
-    /** A draft has no recorded time, nor has a job that was queued below feature level 12. */
+    /** A draft has no recorded time, nor has a running job or one that was queued below feature level 12. */
     private static long eligibleMillis(ClusterMeta meta, Job job) {
         long recorded = job.getStatus().getEligibleClusterMillis();
         return Math.max(
