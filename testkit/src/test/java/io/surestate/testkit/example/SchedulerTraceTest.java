@@ -156,6 +156,9 @@ class SchedulerTraceTest {
         for (String workload : List.of("swf:" + swf + " --events each", "philly:" + gpuJobs() + " --procs 20")) {
             List<JsonNode> rows = rows("--policy fcfs --backfill none --workload " + workload, library.fifo(), "fifo");
             assertThat(rows.get(0).get("waitSeconds").asDouble()).isPositive();
+            assertThat(rows.stream()
+                            .map(row -> ((ObjectNode) row).remove("model").asText()))
+                    .containsExactly("simple", "external");
             assertThat(rows.get(1)).isEqualTo(rows.get(0));
         }
     }
