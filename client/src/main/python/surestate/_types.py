@@ -34,6 +34,7 @@ class Job(TypedDict, total=False):
     status: JobStatus
     pendingReason: str
     waitReason: Json
+    placement: Json
     tasks: list[Task]
 
 

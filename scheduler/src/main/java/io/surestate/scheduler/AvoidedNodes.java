@@ -51,7 +51,7 @@ public record AvoidedNodes(
                                 .toList());
     }
 
-    NodeScope allowed(NodeScope scope) {
+    public NodeScope allowed(NodeScope scope) {
         NodeScope reachable = hung.ifActive().map(scope::with).orElse(scope);
         NodeScope small = oversized.isEmpty() ? reachable : reachable.with(new OversizedNodesFilter(oversized));
         return excluded.isEmpty() ? small : small.with(new FailedNodesFilter(excluded));

@@ -192,6 +192,12 @@ final class CapacityCache {
                 .flatMap(smallest -> capacity.domains().shortage(() -> trial(smallest, scope)));
     }
 
+    /** Returns whether the gang fits, without taking anything or teaching the policy. */
+    boolean fits(GangRequest gang, NodeScope scope) {
+        capacity.domains().withhold(scope.withheld());
+        return !trial(gang, scope).isEmpty();
+    }
+
     long left(String label) {
         return capacity.domains().left(label);
     }

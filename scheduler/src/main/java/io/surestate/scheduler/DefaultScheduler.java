@@ -162,6 +162,12 @@ public final class DefaultScheduler implements Scheduler {
         return rows.shortage(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
     }
 
+    /** Returns whether a request fits at its minimum size. Unlike {@link #probe}, this teaches the policy nothing. */
+    public boolean fits(JobSpec variant, NodeScope scope) {
+        List<GangRequest> requests = requests(variant);
+        return rows.fits(requests.get(requests.size() - 1).smallest(), scope);
+    }
+
     /** Returns how much of a budget or fabric pool the plan has left. */
     public long left(String label) {
         return rows.left(label);

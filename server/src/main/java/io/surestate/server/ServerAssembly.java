@@ -139,7 +139,8 @@ public final class ServerAssembly implements AutoCloseable {
         AccessAssembly access = new AccessAssembly(config, tls.map(ServerTls::store), server);
         NodeSubsystem nodes = new NodeSubsystem(server, core.agents(), core.migration()::reason, access.jobTokenKeys());
         DivergenceMonitor divergence = replication.divergenceMonitor();
-        MonitoringSubsystem monitoring = new MonitoringSubsystem(server, replication.metrics(stateBytesMax));
+        MonitoringSubsystem monitoring =
+                new MonitoringSubsystem(server, replication.metrics(stateBytesMax), core.scheduling()::topology);
         PredictionSubsystem prediction = new PredictionSubsystem(server, core.finishedJobs(), core.historyReader());
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());

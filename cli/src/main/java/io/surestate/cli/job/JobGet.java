@@ -51,6 +51,7 @@ public final class JobGet extends ClusterCommand {
         GetJobRequest request = GetJobRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setJob(job)
+                .setIncludePlacement(true)
                 .build();
         GetJobResponse stored = session.call(JobsGrpc.getGetJobMethod(), request);
         LiveJobUsage live = LiveUsages.of(session, stored).orElse(LiveJobUsage.getDefaultInstance());
@@ -85,6 +86,10 @@ public final class JobGet extends ClusterCommand {
         if (reply.hasWaitReason()) {
             out.writeFieldName("waitReason");
             writer.write(reply.getWaitReason(), out);
+        }
+        if (reply.hasPlacement()) {
+            out.writeFieldName("placement");
+            writer.write(reply.getPlacement(), out);
         }
         out.writeFieldName("tasks");
         out.writeStartArray();

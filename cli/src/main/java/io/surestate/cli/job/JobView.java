@@ -8,6 +8,7 @@ import io.surestate.api.Words;
 import io.surestate.api.task.KeptSteps;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.LiveJobUsage;
@@ -68,6 +69,8 @@ final class JobView {
                                 .map(image -> image.getReference() + "@" + image.getDigest())
                                 .collect(Collectors.joining(", ")))
                 .pair("Size:", size(reply))
+                .pair("Domains:", domains(reply.getPlacement()))
+                .pair("Split:", split(reply.getPlacement()))
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))
                 .pair("Kept steps:", KeptSteps.of(job, reply.getTasksList()).text())
@@ -76,6 +79,7 @@ final class JobView {
                 .pair("Effective:", effective(reply, live));
         UsageView.addTo(head, reply.getTasksList());
         head.pair("Idle for:", LiveUsages.idle(live.getUsage())).pair("Warning:", live.getWarning());
+        reply.getPlacement().getViolationsList().forEach(violation -> head.row("Warning:", violation));
         SchedulingView.addTo(head, reply, ages);
         return head + (reply.getTasksCount() == 0 ? "" : "\n" + tasks(reply));
     }
@@ -120,6 +124,21 @@ final class JobView {
                             + GroupSize.min(group);
                 })
                 .collect(Collectors.joining("; "));
+    }
+
+    private static String domains(JobPlacement placement) {
+        return placement.getDomainsList().stream()
+                .map(domain -> (domain.getPath().isEmpty() ? "none" : domain.getPath()) + " ("
+                        + Words.counted(domain.getNodes(), "node") + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String split(JobPlacement placement) {
+        if (placement.getSplit()) {
+            return "yes, over " + placement.getDomainsCount() + " domains where " + placement.getFewestDomains()
+                    + " could hold it";
+        }
+        return placement.getFewestDomains() > 1 ? "no, it needs " + placement.getFewestDomains() + " domains" : "";
     }
 
     private static String spares(GetJobResponse reply) {

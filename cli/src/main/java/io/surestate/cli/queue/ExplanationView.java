@@ -5,6 +5,7 @@ import io.surestate.api.v1.ConstraintEffect;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.StartBasis;
+import io.surestate.api.v1.WaitCode;
 import io.surestate.cli.region.RoutingText;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.Table;
@@ -22,7 +23,10 @@ public final class ExplanationView {
                 .row("Job:", reply.getName())
                 .pair("Type:", reply.hasClassification() ? TypeText.explained(reply.getClassification()) : "")
                 .row("Waits for:", RoutingText.reason(reply))
-                .pair("Binding constraint:", why.getBindingConstraint())
+                .pair(
+                        "Binding constraint:",
+                        why.getBindingConstraint()
+                                + (why.getDetail() == WaitCode.WAIT_CODE_FRAGMENTATION ? " (fragmentation)" : ""))
                 .pair(
                         "To start now:",
                         waits && why.getSuggestion().isEmpty() ? "no single change was found" : why.getSuggestion())

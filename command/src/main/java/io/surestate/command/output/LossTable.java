@@ -25,6 +25,7 @@ public final class LossTable {
             case LOSS_CAUSE_SWITCHED_OFF -> "switched off";
             case LOSS_CAUSE_HELD_BACK -> "held back";
             case LOSS_CAUSE_FREE_WHILE_WAITING -> "free while jobs waited";
+            case LOSS_CAUSE_FRAGMENTATION -> "of which fragmentation";
             case LOSS_CAUSE_NO_DEMAND -> "no demand";
             case LOSS_CAUSE_LOST_NODE -> "waiting for a lost node";
             case LOSS_CAUSE_UNSPECIFIED, UNRECOGNIZED -> "other";

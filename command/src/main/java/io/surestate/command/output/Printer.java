@@ -48,6 +48,11 @@ public final class Printer {
      * @param key names the list
      */
     public void many(String key, List<Resource> resources, Supplier<String> table) {
+        many(key, resources, (writer, json) -> {}, table);
+    }
+
+    /** Prints likewise, with further fields after the list. */
+    public void many(String key, List<Resource> resources, Body further, Supplier<String> table) {
         switch (format) {
             case TABLE -> out.print(table.get());
             case NAME -> resources.forEach(resource -> out.println(resource.name()));
@@ -55,6 +60,7 @@ public final class Printer {
                 document((writer, json) -> {
                     json.writeFieldName(key);
                     list(resources, writer, json);
+                    further.fields(writer, json);
                 });
         }
     }

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  */
 public final class ManifestReader {
     /** The keys that {@code job get} adds to a job. */
-    static final Set<String> JOB_ADDITIONS = Set.of("tasks", "pendingReason", "waitReason", "sizes");
+    static final Set<String> JOB_ADDITIONS = Set.of("tasks", "pendingReason", "waitReason", "placement", "sizes");
 
     /** The keys of a task's resources that take the word {@code auto}. */
     private static final Map<String, AutoSize> LEARNED =
@@ -55,7 +55,7 @@ public final class ManifestReader {
                     tokens,
                     "",
                     job,
-                    Set.of("tasks", "pendingReason", "waitReason", "events", "allocations", "allocation"));
+                    Set.of("tasks", "pendingReason", "waitReason", "placement", "events", "allocations", "allocation"));
         } finally {
             readsOutput = false;
         }

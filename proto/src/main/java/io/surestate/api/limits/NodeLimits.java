@@ -106,6 +106,12 @@ public interface NodeLimits {
     /** What the leader's means and greatest values of readings cover. */
     long TELEMETRY_WINDOW_MILLIS = 60_000;
 
+    /** So many topology domains have metrics of their own. The others share one series for each level. */
+    int DOMAINS_IN_METRICS_MAX = 2_000;
+
+    /** So many topology levels have metrics of their own. */
+    int LEVELS_IN_METRICS_MAX = 16;
+
     /** How many of these nodes a percentage such as {@code drainPercent} allows: at least one, unless it is 0. */
     static long share(long nodes, int percent) {
         return percent == 0 ? 0 : Math.max(1, nodes * percent / 100);

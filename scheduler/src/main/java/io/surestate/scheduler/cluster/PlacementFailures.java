@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.DefaultScheduler;
@@ -14,12 +15,14 @@ import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.ExceededBudgetReason;
+import io.surestate.scheduler.cluster.reason.Fragmentation;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.cluster.reason.UnitsReason;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.filter.OversizedNodesFilter;
+import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import java.util.List;
 import java.util.Optional;
@@ -55,16 +58,47 @@ final class PlacementFailures {
                         .isEmpty()) {
             return new RequestClass.Failure(
                     "it would fit now on more domains",
-                    WaitReasons.of(WaitCode.WAIT_CODE_DOMAIN_WAIT),
+                    fragmented(WaitReasons.of(WaitCode.WAIT_CODE_DOMAIN_WAIT)),
                     Optional.empty(),
                     behindHead,
                     domainsMax);
         }
         Optional<DomainAccount.Shortage> shortage = scheduler.shortage(gang, scope);
-        String reason = reason(entry, scope, closed, shortage);
         WaitReason code =
                 lacksOnlyChannel(entry, scope).orElseGet(() -> waits.classify(entry, closed, behindHead, shortage));
-        return new RequestClass.Failure(reason, code, Optional.empty(), behindHead, domainsMax);
+        List<Window> blamed =
+                closed.stream().filter(window -> isBlamed(window, code)).toList();
+        Optional<Fragmentation> fragmentation =
+                shortage.isEmpty() ? fragmentation(gang, scope, code) : Optional.empty();
+        String reason = fragmentation.map(found -> found.describe() + "; ").orElse("")
+                + reason(entry, scope, blamed, shortage)
+                + (blamed.isEmpty() && !closed.isEmpty() ? "; besides, " + new ReservationFilter(closed).reason() : "");
+        return new RequestClass.Failure(
+                reason, fragmentation.isPresent() ? fragmented(code) : code, Optional.empty(), behindHead, domainsMax);
+    }
+
+    /** A reason begins with a reservation only if the job would fit but for it. */
+    private static boolean isBlamed(Window window, WaitReason code) {
+        return window.preallocated()
+                ? code.getCode() == WaitCode.WAIT_CODE_PREALLOCATION
+                : code.equals(WaitReasons.of(WaitCode.WAIT_CODE_RESERVATION, window.name()));
+    }
+
+    /** A job that would fit on the backfill reservation waits for its turn, however scattered the other free nodes are. */
+    private Optional<Fragmentation> fragmentation(PendingGang gang, NodeScope scope, WaitReason code) {
+        boolean behindHead = code.getCode() == WaitCode.WAIT_CODE_PRIORITY;
+        if (gang.variants().isEmpty() || !(behindHead || code.getCode() == WaitCode.WAIT_CODE_RESOURCES)) {
+            return Optional.empty();
+        }
+        JobSpec request = gang.variants().get(0);
+        NodeScope allowed = gang.avoided().allowed(scope);
+        return Fragmentation.of(request, loose -> scheduler.fits(loose, allowed))
+                .filter(found ->
+                        !behindHead || !scheduler.fits(request, gang.avoided().allowed(NodeScope.ALL)));
+    }
+
+    private static WaitReason fragmented(WaitReason code) {
+        return code.toBuilder().setDetail(WaitCode.WAIT_CODE_FRAGMENTATION).build();
     }
 
     private Optional<WaitReason> lacksOnlyChannel(PendingJobs.Entry entry, NodeScope scope) {
@@ -80,7 +114,7 @@ final class PlacementFailures {
     }
 
     private String reason(
-            PendingJobs.Entry entry, NodeScope scope, List<Window> closed, Optional<DomainAccount.Shortage> shortage) {
+            PendingJobs.Entry entry, NodeScope scope, List<Window> blamed, Optional<DomainAccount.Shortage> shortage) {
         PendingGang gang = entry.gangOnAnyDomains(tracker);
         if (gang.variants().isEmpty()) {
             return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
@@ -92,7 +126,7 @@ final class PlacementFailures {
                 .map(OversizedNodesFilter::new);
         String filtered = Stream.concat(
                         Stream.concat(gang.avoided().hung().ifActive().stream(), oversized),
-                        NodeFilters.ofJob(closed, gang.avoided().excluded(), Optional.empty()).stream())
+                        NodeFilters.ofJob(blamed, gang.avoided().excluded(), Optional.empty()).stream())
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));

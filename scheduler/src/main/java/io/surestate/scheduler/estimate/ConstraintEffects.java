@@ -20,6 +20,8 @@ import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.capacity.TaskFilter;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.reason.Fragmentation;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.TaskCapacity;
@@ -87,6 +89,15 @@ final class ConstraintEffects {
     /** Returns whether the job fits on what is free in the scope, whatever else waits. */
     boolean fits(Job job, NodeScope scope) {
         return fits(job, view, scope);
+    }
+
+    /** Returns whether a job that does not fit now would fit without its slices and required domains. */
+    boolean lacksOnlyDomains(Job job) {
+        return JobFacts.requiresDomain(job.getSpec())
+                && Fragmentation.of(
+                                job.getSpec(),
+                                loose -> fits(job.toBuilder().setSpec(loose).build(), NodeScope.ALL))
+                        .equals(Optional.of(Fragmentation.DOMAINS));
     }
 
     /** Returns whether the job would fit the empty schedulable nodes, but only with their quarantined devices. */

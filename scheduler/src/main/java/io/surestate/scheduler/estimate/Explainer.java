@@ -13,6 +13,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
@@ -216,7 +217,8 @@ public final class Explainer {
             return;
         }
         explanation.setReason(trials.queue().waits().reason(job.getUid()).orElse("jobs ahead of it"));
-        boolean waitsForDomain = trials.queue().waits().waitReason(job).getCode() == WaitCode.WAIT_CODE_DOMAIN_WAIT;
+        WaitReason wait = trials.queue().waits().waitReason(job);
+        explanation.setDetail(wait.getDetail());
         Optional<TenantUsage.Violation> violation = trials.queue().waits().violation(job.getUid());
         violation.ifPresent(exceeded -> explanation.addConstraints(ConstraintEffect.newBuilder()
                 .setConstraint(exceeded.limit().isPresent() ? "classLimit" : "quota")
@@ -244,7 +246,7 @@ public final class Explainer {
             explanation.setBindingConstraint(ConstraintEffects.QUARANTINE);
         } else if (violation.isPresent()) {
             explanation.setBindingConstraint("quota");
-        } else if (waitsForDomain) {
+        } else if (wait.getCode() == WaitCode.WAIT_CODE_DOMAIN_WAIT) {
             explanation.setBindingConstraint(Relaxation.DOMAIN_WAIT);
         } else if (amount.isPresent()) {
             explanation.setBindingConstraint(amount.get().getConstraint());
@@ -263,6 +265,9 @@ public final class Explainer {
             if (effects.fits(job, NodeScope.of(filters.subList(0, kept)))) {
                 return filters.get(kept).name();
             }
+        }
+        if (effects.lacksOnlyDomains(job)) {
+            return "topology";
         }
         Optional<String> relaxed = suggestion.map(Suggestion::constraint);
         List<ConstraintEffect> excluding = explanation.getConstraintsList().stream()
@@ -299,6 +304,7 @@ public final class Explainer {
                     .setReason("nothing: it can start now, by preemption")
                     .setStartBasis(StartBasis.START_BASIS_NOW)
                     .clearBindingConstraint()
+                    .clearDetail()
                     .clearSuggestion();
         }
         Stream<String> windows = closed.stream()

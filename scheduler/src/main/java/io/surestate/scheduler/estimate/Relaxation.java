@@ -13,6 +13,7 @@ import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.TaskFilter;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.statemachine.state.ClusterState;
@@ -63,7 +64,10 @@ record Relaxation(
         if (DomainWaits.millis(spec, JobClassLookup.all(state), state.meta().getQueueSettings()) > 0) {
             // The job keeps all that it requests, so no change is smaller.
             all.add(single(
-                    DOMAIN_WAIT, with(job, changed -> changed.setDomainWaitMillis(0)), "set domainWait to 0s", 0));
+                    DOMAIN_WAIT,
+                    with(job, changed -> changed.setDomainWaitMillis(0)),
+                    "submit it again with domainWait 0s",
+                    0));
         }
         long stated =
                 spec.getTimeLimitMillis() == 0 ? LIMIT_MINUTES_MAX + 1 : up(spec.getTimeLimitMillis(), MINUTE_MILLIS);
@@ -142,6 +146,10 @@ record Relaxation(
                     requested.getMemoryBytes() > 4 * GIBI ? GIBI : SMALL_MEMORY_STEP,
                     bytes -> "set memory to " + Words.bytes(bytes),
                     (changed, bytes) -> changed.getResourcesBuilder().setMemoryBytes(bytes));
+            if (JobFacts.requiresDomain(job.getSpec())) {
+                // Such a job is laid out for its devices. With fewer, its ranks would only share nodes.
+                return;
+            }
             for (int line = 0; line < Math.min(GROUPS_MAX, requested.getDevicesCount()); line++) {
                 int at = line;
                 String kind = Quotas.name(requested.getDevices(at).getKind());

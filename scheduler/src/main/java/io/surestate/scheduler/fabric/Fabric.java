@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -111,7 +112,14 @@ public final class Fabric {
         domainOf.add(of);
     }
 
-    private static String path(List<Domain> path) {
+    /** Returns the path of a node's domain of one level, if it has one. */
+    public static Optional<String> path(List<Domain> path, String level) {
+        int depth = path.stream().map(Domain::getLevel).toList().indexOf(level);
+        return depth < 0 ? Optional.empty() : Optional.of(path(path.subList(0, depth + 1)));
+    }
+
+    /** Returns the path of a node's innermost domain, which is empty if it has none. */
+    public static String path(List<Domain> path) {
         return String.join(
                 "/",
                 path.stream()

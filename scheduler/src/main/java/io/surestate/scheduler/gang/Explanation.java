@@ -142,7 +142,7 @@ final class Explanation {
     /** Returns the innermost level of which a single domain must hold all tasks. */
     private Optional<String> binding(Topology one, Topology other) {
         return Stream.of(one, other)
-                .flatMap(topology -> Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : ""))
+                .flatMap(GroupRequest::requiredLevels)
                 .filter(fabric::has)
                 .max(Comparator.comparingInt(level -> fabric.levels().indexOf(level)));
     }

@@ -4,6 +4,7 @@ import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * A placement request for a group of identical tasks. Immutable.
@@ -50,5 +51,12 @@ public record GroupRequest(String name, Shape shape, int count, int fewest, int 
         return topology.getSliceTasks() > 1
                 || !topology.getWithin().isEmpty()
                 || (topology.getRequired() && !topology.getPack().isEmpty());
+    }
+
+    /** Returns the levels of which one domain must hold all tasks with these constraints. */
+    public static Stream<String> requiredLevels(Topology topology) {
+        return Stream.of(topology.getRequired() ? topology.getPack() : "", topology.getWithin())
+                .filter(level -> !level.isEmpty())
+                .distinct();
     }
 }

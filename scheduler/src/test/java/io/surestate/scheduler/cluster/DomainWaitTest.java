@@ -98,7 +98,7 @@ class DomainWaitTest {
         assertThat(cluster.reason("other")).startsWith("it waits for one domain until 2027-01-15T08:30:00Z; ");
         JobExplanation why = explain();
         assertThat(why.getBindingConstraint()).isEqualTo("domainWait");
-        assertThat(why.getSuggestion()).isEqualTo("set domainWait to 0s");
+        assertThat(why.getSuggestion()).isEqualTo("submit it again with domainWait 0s");
         assertThat(why.getWaitsForList()).containsExactly("the end of its domainWait");
     }
 

@@ -25,7 +25,7 @@ public enum Permission {
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob Sizes/GetJobSizes
-            Forecasts/GetForecast Regions/ListRegions Endpoints/ListEndpoints
+            Scheduling/GetTopology Forecasts/GetForecast Regions/ListRegions Endpoints/ListEndpoints
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     /** Each command of a stream needs its own permission too. */

@@ -124,6 +124,19 @@ public enum Metric {
             "resource"),
     CLUSTER_ALLOCATED(
             Type.GAUGE, "cluster_allocated", "What allocations hold of these resources, on any node", "resource"),
+    DOMAIN_DEVICES(
+            Type.GAUGE,
+            "cluster_domain_devices",
+            "Devices of a topology domain that are used, reserved, out_of_service or free. Levels overlap, so sum only within one",
+            "level",
+            "domain",
+            "state"),
+    DOMAIN_LARGEST_GANG(
+            Type.GAUGE,
+            "cluster_domain_largest_gang_nodes",
+            "Nodes of the largest gang that would start in a topology domain now",
+            "level",
+            "domain"),
     TENANT_ALLOCATED(
             Type.GAUGE,
             "cluster_tenant_allocated",

@@ -23,7 +23,11 @@ final class SlurmReasons {
             case WAIT_CODE_ARRAY_LIMIT -> "JobArrayTaskLimit";
             case WAIT_CODE_REGION -> "WaitingForRegion";
             case WAIT_CODE_SCHEDULER -> "WaitingForScheduling";
-            case WAIT_CODE_RESOURCES, WAIT_CODE_DOMAIN_WAIT, WAIT_CODE_NOMINATED, WAIT_CODE_REPLACEMENT -> "Resources";
+            case WAIT_CODE_RESOURCES,
+                    WAIT_CODE_DOMAIN_WAIT,
+                    WAIT_CODE_FRAGMENTATION,
+                    WAIT_CODE_NOMINATED,
+                    WAIT_CODE_REPLACEMENT -> "Resources";
             case WAIT_CODE_PRIORITY -> "Priority";
             case WAIT_CODE_QUOTA -> quota(wait.getSubject());
             case WAIT_CODE_CLASS_USER_LIMIT ->

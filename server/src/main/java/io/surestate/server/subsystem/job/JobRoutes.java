@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.v1.CancelJobResponse;
 import io.surestate.api.v1.EventsPage;
+import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobResource;
 import io.surestate.api.v1.JobsGrpc;
@@ -49,6 +50,11 @@ public final class JobRoutes {
                                 "Hold, release or change several jobs")
                         .takes(Route.Body.ARGUMENTS),
                 new Route<>("GET /v1/jobs/{job}", JobsGrpc.getGetJobMethod(), "Get a job and its tasks")
+                        .variant(
+                                "GetJob",
+                                GetJobRequest.newBuilder()
+                                        .setIncludePlacement(true)
+                                        .build())
                         .bind("job", "tenant")
                         .returns(JobResource.getDescriptor(), Representations::job),
                 new Route<>("POST /v1/jobs/{job}:cancel", JobsGrpc.getCancelJobMethod(), "Cancel a job")

@@ -47,12 +47,14 @@ import io.surestate.log.v1.ResizeJob;
 import io.surestate.log.v1.UpdateJob;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.summary.JobPlacements;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
@@ -76,6 +78,7 @@ import java.util.function.Function;
 public final class JobsService extends JobsGrpc.JobsImplBase {
     private final Mutations mutations;
     private final Reads reads;
+    private final ReadPool pool;
     private final Pages pages;
     private final LeaderCalls leader;
     private final SchedulingLoop scheduling;
@@ -85,6 +88,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final BulkChanges bulk;
     private final UpdateReviews reviews;
     private final JobWaits waits;
+    private final JobPlacements placements = new JobPlacements();
     private final JobSubmitter submitter;
     private final PullProgress pulls;
     private final StageWaits stages;
@@ -113,6 +117,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         this.outputs = new TaskOutputs(outputs, remote, api);
         this.execs = execs;
         this.reads = api.reads();
+        this.pool = api.pool();
         this.pages = api.pages();
         this.leader = api.leader();
         this.waits = new JobWaits(scheduling::waitReason);
@@ -356,11 +361,26 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 } else if (StageWaits.concerns(reply) && canForward(request.getRead())) {
                     return leader.unary(JobsGrpc.getGetJobMethod(), request);
                 }
-                return queued && gate.isEmpty()
-                        ? withReason(view, request, reply)
-                        : CompletableFuture.completedFuture(reply.build());
+                return withPlacement(view, request, reply)
+                        .thenCompose(Callers.bound(placed -> queued && gate.isEmpty()
+                                ? withReason(view, request, placed)
+                                : CompletableFuture.completedFuture(placed.build())));
             }));
         });
+    }
+
+    /** Finding the fewest domains may take a search, for which the thread that delivers the view has no time. */
+    private CompletableFuture<GetJobResponse.Builder> withPlacement(
+            StateView view, GetJobRequest request, GetJobResponse.Builder reply) {
+        List<Task> tasks = reply.getTasksList();
+        return request.getIncludePlacement() && JobPlacements.isInDomain(view.state(), tasks)
+                ? pool.submit(
+                        "placement",
+                        () -> placements
+                                .of(view.state(), reply.getJob(), tasks)
+                                .map(reply::setPlacement)
+                                .orElse(reply))
+                : CompletableFuture.completedFuture(reply);
     }
 
     private static void reportSilence(UnresponsiveNodes silent, GetJobResponse.Builder reply) {

@@ -1,13 +1,17 @@
 package io.surestate.server.subsystem.monitoring;
 
+import io.surestate.api.v1.TopologySummary;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Exports the metrics of this replica and, while it leads, of the cluster. Nothing is computed between scrapes. */
-public record MonitoringSubsystem(ServerContext server, ReplicaMetrics replica) implements Subsystem {
+public record MonitoringSubsystem(
+        ServerContext server, ReplicaMetrics replica, Function<ClusterState, TopologySummary> topology)
+        implements Subsystem {
     @Override
     public void start() {
         server.meters().collect(replica::sample);
@@ -19,6 +23,7 @@ public record MonitoringSubsystem(ServerContext server, ReplicaMetrics replica) 
                         .count();
                 samples.add(Metric.SERVERS_REACHABLE, (double) voters);
                 NodeMetrics.sample(state(), samples);
+                DomainMetrics.sample(state(), topology, samples);
                 TenantMetrics.sample(state(), System.currentTimeMillis(), samples);
             }
         });

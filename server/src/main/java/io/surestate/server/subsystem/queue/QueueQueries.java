@@ -7,6 +7,7 @@ import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.GetTopologyResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobExplanation;
@@ -15,6 +16,7 @@ import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.api.v1.TopologySummary;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.cluster.ClusterQueue;
@@ -65,6 +67,26 @@ public final class QueueQueries {
                 queue -> queue.snapshot(
                         job -> tenant.isEmpty() || job.getTenant().equals(tenant), limit),
                 snapshot -> response(snapshot, tenant, limit));
+    }
+
+    /** Sums up the domains on the calling thread. A very long list of them is cut. */
+    GetTopologyResponse topology(StateView view) {
+        return GetTopologyResponse.newBuilder()
+                .setSummary(bounded(scheduling.topology(view.state())))
+                .setRevision(view.revision())
+                .build();
+    }
+
+    static TopologySummary bounded(TopologySummary summary) {
+        int count = 0;
+        for (long bytes = 0; count < summary.getDomainsCount() && bytes < ApiLimits.PAGE_BYTES_MAX; count++) {
+            bytes += summary.getDomains(count).getSerializedSize();
+        }
+        return summary.toBuilder()
+                .clearDomains()
+                .addAllDomains(summary.getDomainsList().subList(0, count))
+                .setOmittedDomains(summary.getDomainsCount() - count)
+                .build();
     }
 
     /** An array is explained by its first pending element, or else by its next one. */

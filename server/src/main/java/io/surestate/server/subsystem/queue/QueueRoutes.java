@@ -28,6 +28,10 @@ final class QueueRoutes {
                                 SchedulingGrpc.getExplainJobMethod(),
                                 "Explain why a job waits")
                         .bind("job", "tenant"),
+                new Route<>(
+                        "GET /v1/topology",
+                        SchedulingGrpc.getGetTopologyMethod(),
+                        "Get what is used and free in each topology domain"),
                 new Route<>("GET /v1/tenants", SchedulingGrpc.getListTenantsMethod(), "List tenants"),
                 new Route<>(
                         "GET /v1/reservations",

@@ -17,6 +17,8 @@ import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.GetTopologyRequest;
+import io.surestate.api.v1.GetTopologyResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListReservationsRequest;
 import io.surestate.api.v1.ListReservationsResponse;
@@ -41,6 +43,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
@@ -65,6 +68,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     private final Mutations mutations;
     private final QueueQueries queries;
     private final Reads reads;
+    private final ReadPool pool;
     private final LeaderCalls leader;
     private final BiFunction<ClusterState, Job, Job> classify;
 
@@ -75,6 +79,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
         this.mutations = mutations;
         this.queries = queries;
         this.reads = api.reads();
+        this.pool = api.pool();
         this.leader = api.leader();
     }
 
@@ -259,6 +264,16 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             return onLeader(
                     SchedulingGrpc.getGetQueueMethod(), request, view -> queries.queue(tenant, request.getLimit()));
         });
+    }
+
+    @Override
+    public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> caller) {
+        Replies.read(
+                caller,
+                () -> onLeader(
+                        SchedulingGrpc.getGetTopologyMethod(),
+                        request,
+                        view -> pool.submit("topology", () -> queries.topology(view))));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.SchedulerStatistics;
+import io.surestate.api.v1.TopologySummary;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CommitPlan;
@@ -20,6 +21,7 @@ import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
+import io.surestate.scheduler.summary.DomainSummaries;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.error.Refused;
@@ -27,6 +29,7 @@ import io.surestate.server.replication.apply.ChangedJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
 import java.lang.management.ManagementFactory;
@@ -163,6 +166,15 @@ public final class SchedulingLoop implements Controller {
     /** Returns the recurring jobs that are expected, with the nodes kept for them. Any thread may call this. */
     public List<PreallocatedNodes> preallocated() {
         return queue.map(ClusterQueue::preallocated).orElse(List.of());
+    }
+
+    /** Sums up the domains of a state with this leader's reservations. Any thread may call this, but the leader loop should not. */
+    public TopologySummary topology(ClusterState state) {
+        return DomainSummaries.of(
+                state,
+                at.clock().millis() + state.meta().getWallOffsetMillis(),
+                preallocated(),
+                queue.flatMap(ClusterQueue::head));
     }
 
     /** Reads the queue on the leader loop. Any thread may call this. Fails with {@link Refused} unless this server leads. */

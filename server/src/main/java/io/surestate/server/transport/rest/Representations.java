@@ -47,6 +47,9 @@ public final class Representations {
         if (reply.hasWaitReason()) {
             job.setWaitReason(reply.getWaitReason());
         }
+        if (reply.hasPlacement()) {
+            job.setPlacement(reply.getPlacement());
+        }
         for (Task task : reply.getTasksList()) {
             TaskResource.Builder shown = job.addTasksBuilder().setTask(task);
             if (task.getExitCode() != 0 || task.getState() == TaskState.TASK_STATE_SUCCEEDED) {
