@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,5 +119,57 @@ class SimulateFaultsTest {
     void refusesMoreNodesThanTheClusterHas() throws IOException {
         assertThat(run(TRACE, "--job-nodes 4").err()).contains("--job-nodes");
         assertThat(run(TRACE, "--job-nodes 2 --spares 2").err()).contains("--spares");
+    }
+
+    /** With restarts that cost nothing, the job must run whenever the healthy nodes of the racks hold all its slices. */
+    @Test
+    void aJobOfSlicesRunsExactlyWhileItsRacksHoldIt() throws IOException {
+        Random random = new Random(1);
+        int days = 200;
+        int[][] healthy = new int[days][4];
+        List<String> events = new ArrayList<>();
+        for (int day = 0; day < days; day++) {
+            for (int node = 0; node < 24; node++) {
+                if (day == days - 1 || random.nextInt(8) == 0) {
+                    String event =
+                            "{\"node_id\": " + (100 + node) + ", \"event_time\": %d, \"event_type\": \"fault_%s\"}";
+                    events.add(event.formatted(day, "start"));
+                    events.add(event.formatted(day + 1, "end"));
+                } else {
+                    healthy[day][node / 6]++;
+                }
+            }
+        }
+
+        JsonNode replays = new ObjectMapper()
+                .readTree(run(
+                                events.toString(),
+                                "--rack-nodes 6 --slice-nodes 2,3,5,6 --checkpoint-interval 1h --checkpoint-time 0 --detection-time 0 --restart-time 0 -o json")
+                        .out())
+                .get("replays");
+
+        assertThat(replays).hasSize(16).allSatisfy(replay -> {
+            int slice = replay.get("sliceNodes").asInt();
+            int slices = (4 - replay.get("spareRacks").asInt()) * (6 / slice);
+            double running = Stream.of(healthy)
+                    .filter(racks ->
+                            IntStream.of(racks).map(nodes -> nodes / slice).sum() >= slices)
+                    .mapToDouble(day -> 1)
+                    .sum();
+            assertThat(replay.get("effective").asDouble()).isCloseTo(running / days, within(1e-9));
+            assertThat(replay.at("/losses/capacityDeviceHours").asDouble()).isCloseTo(24 * 8 * days * 24, within(1e-6));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--rack-nodes 0, --rack-nodes",
+        "--slice-nodes 1, --rack-nodes",
+        "--rack-nodes 2 --slice-nodes 3, --slice-nodes",
+        "--rack-nodes 2 --spare-racks 1, --spare-racks",
+        "--rack-nodes 2 --spares 1, --spares"
+    })
+    void refusesRacksThatDoNotFit(String options, String named) throws IOException {
+        assertThat(run(TRACE, options).err()).contains(named + ":");
     }
 }

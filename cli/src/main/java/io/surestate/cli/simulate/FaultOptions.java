@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code ssctl simulate --faults}. */
@@ -59,7 +60,7 @@ final class FaultOptions {
             names = "--checkpoint-interval",
             split = ",",
             paramLabel = "DURATION",
-            description = "With --faults: times between checkpoints. Default: 10m,30m,2h.")
+            description = "With --faults: times between checkpoints. Default: 10m,30m,2h, or 30m with racks.")
     private List<String> intervals = List.of();
 
     @Option(
@@ -81,6 +82,12 @@ final class FaultOptions {
                     "With --faults: from then until the job trains again. Default: 5m. With --scheduler: for how long a preempted job runs before it makes progress again. Default: 0s.")
     private Optional<String> restart = Optional.empty();
 
+    @Mixin
+    private final RackOptions racks = new RackOptions();
+
+    /** The nodes of the job in one replay. */
+    record JobSize(int gang, int spares, Optional<FaultReplay.Racks> racks) {}
+
     /** Returns {@code --restart-time} for the jobs that a user's scheduler preempts, rounded up. */
     long restartSeconds() {
         return (millis("--restart-time", restart.orElse("0s"), 0) + 999) / 1_000;
@@ -94,6 +101,7 @@ final class FaultOptions {
         if (file.isEmpty()
                 && (!spares.isEmpty()
                         || !intervals.isEmpty()
+                        || racks.isGiven()
                         || Stream.of(nodes, gang, devices, saving, detection).anyMatch(Optional::isPresent))) {
             throw CliException.usage("--faults: missing (expected: a file, with options such as --spares)");
         }
@@ -109,6 +117,29 @@ final class FaultOptions {
                     Integer.toString(all),
                     "at least the " + tracedNodes + " nodes that the file names");
         }
+        if (racks.isGiven() && (gang.isPresent() || !spares.isEmpty())) {
+            throw CliException.usage(
+                    "--job-nodes or --spares: given with racks (expected: --slice-nodes and --spare-racks in their place)");
+        }
+        List<String> usual = racks.isGiven() ? List.of("30m") : List.of("10m", "30m", "2h");
+        List<JobSize> jobs = racks.isGiven() ? racks.sizes(all) : sizes(all);
+        List<String> times = choices("--checkpoint-interval", intervals.isEmpty() ? usual : intervals);
+        return jobs.stream()
+                .flatMap(job -> times.stream()
+                        .map(interval -> new FaultReplay.Setting(
+                                all,
+                                within("--node-devices", devices.orElse(8), 1, DEVICES_PER_NODE_MAX),
+                                job.gang(),
+                                job.spares(),
+                                millis("--checkpoint-interval", interval, 1_000),
+                                millis("--checkpoint-time", saving.orElse("10s"), 0),
+                                millis("--detection-time", detection.orElse("25s"), 0),
+                                millis("--restart-time", restart.orElse("5m"), 0),
+                                job.racks())))
+                .toList();
+    }
+
+    private List<JobSize> sizes(int all) {
         int size = within("--job-nodes", gang.orElse(Math.max(1, all * 92 / 100)), 1, all);
         int others = all - size;
         List<Integer> counts = (spares.isEmpty() ? Stream.of(0, others / 4, others / 2, others) : spares.stream())
@@ -120,24 +151,17 @@ final class FaultOptions {
                     Collections.max(counts).toString(),
                     "at most " + others + ", the nodes of the cluster that the job leaves");
         }
-        List<String> times = intervals.isEmpty() ? List.of("10m", "30m", "2h") : intervals;
-        var unused = within("--spares (values)", counts.size(), 1, CHOICES_MAX)
-                + within("--checkpoint-interval (values)", times.size(), 1, CHOICES_MAX);
-        return counts.stream()
-                .flatMap(count -> times.stream()
-                        .map(interval -> new FaultReplay.Setting(
-                                all,
-                                within("--node-devices", devices.orElse(8), 1, DEVICES_PER_NODE_MAX),
-                                size,
-                                within("--spares", count, 0, others),
-                                millis("--checkpoint-interval", interval, 1_000),
-                                millis("--checkpoint-time", saving.orElse("10s"), 0),
-                                millis("--detection-time", detection.orElse("25s"), 0),
-                                millis("--restart-time", restart.orElse("5m"), 0))))
+        return choices("--spares", counts).stream()
+                .map(count -> new JobSize(size, within("--spares", count, 0, others), Optional.empty()))
                 .toList();
     }
 
-    private static int within(String option, int value, int least, int most) {
+    static <T> List<T> choices(String option, List<T> values) {
+        var unused = within(option + " (values)", values.size(), 1, CHOICES_MAX);
+        return values;
+    }
+
+    static int within(String option, int value, int least, int most) {
         Ranges.problem(option, value, least, most).ifPresent(problem -> {
             throw CliException.usage(problem);
         });

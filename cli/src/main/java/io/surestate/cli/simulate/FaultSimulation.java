@@ -13,10 +13,12 @@ import io.surestate.sim.faults.FaultReplay;
 import io.surestate.sim.faults.FaultTrace;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Prints the statement of losses of a fault trace, for several numbers of spares and checkpoint intervals. */
@@ -56,43 +58,60 @@ final class FaultSimulation {
 
     private static Resource resource(Row row) {
         String interval = Quantity.formatDuration(row.setting().interval());
-        return new Resource(row.setting().spares() + "/" + interval, (writer, json) -> {
-            json.writeNumberField("spares", row.setting().spares());
-            json.writeStringField("checkpointInterval", interval);
-            json.writeNumberField("effective", row.outcome().effective());
-            json.writeNumberField("restarts", row.outcome().restarts());
-            json.writeFieldName("losses");
-            writer.write(row.outcome().losses(), json);
-        });
+        return new Resource(
+                sizes(row.setting()).map(size -> size + "/").collect(Collectors.joining()) + interval,
+                (writer, json) -> {
+                    if (row.setting().racks().isPresent()) {
+                        json.writeNumberField(
+                                "sliceNodes", row.setting().racks().get().sliceNodes());
+                        json.writeNumberField("spareRacks", row.setting().spareRacks());
+                        json.writeNumberField("jobNodes", row.setting().gang());
+                    }
+                    json.writeNumberField("spares", row.setting().spares());
+                    json.writeStringField("checkpointInterval", interval);
+                    json.writeNumberField("effective", row.outcome().effective());
+                    json.writeNumberField("restarts", row.outcome().restarts());
+                    json.writeFieldName("losses");
+                    writer.write(row.outcome().losses(), json);
+                });
+    }
+
+    /** Returns the numbers in which the job differs between rows. */
+    private static Stream<Integer> sizes(FaultReplay.Setting setting) {
+        return setting.racks()
+                .map(racks -> Stream.of(racks.sliceNodes(), setting.spareRacks(), setting.gang()))
+                .orElseGet(() -> Stream.of(setting.spares()));
     }
 
     private static Table table(List<Row> rows) {
-        Table table = new Table(Stream.concat(
-                        Stream.of("SPARES", "INTERVAL", "EFFECTIVE", "RESTARTS", "DEVICE-HOURS"),
-                        COLUMNS.values().stream())
-                .toArray(String[]::new));
+        List<String> header = new ArrayList<>(
+                rows.get(0).setting().racks().isPresent()
+                        ? List.of("SLICE", "SPARE RACKS", "JOB NODES")
+                        : List.of("SPARES"));
+        header.addAll(List.of("INTERVAL", "EFFECTIVE", "RESTARTS", "DEVICE-HOURS"));
+        header.addAll(COLUMNS.values());
+        Table table = new Table(header.toArray(String[]::new));
         for (Row row : rows) {
             LossStatement losses = row.outcome().losses();
-            table.row(Stream.concat(
-                            Stream.of(
-                                    row.setting().spares(),
-                                    Quantity.formatDuration(row.setting().interval()),
-                                    String.format(
-                                            Locale.ROOT,
-                                            "%.2f%%",
-                                            100 * row.outcome().effective()),
-                                    row.outcome().restarts(),
-                                    Math.round(losses.getCapacityDeviceHours())),
-                            losses.getCausesList().stream()
-                                    .filter(loss -> COLUMNS.containsKey(loss.getCause()))
-                                    .map(loss -> LossTable.share(loss.getDeviceHours(), losses)))
-                    .toArray());
+            List<Object> cells = new ArrayList<>(sizes(row.setting()).toList());
+            cells.add(Quantity.formatDuration(row.setting().interval()));
+            cells.add(String.format(Locale.ROOT, "%.2f%%", 100 * row.outcome().effective()));
+            cells.add(row.outcome().restarts());
+            cells.add(Math.round(losses.getCapacityDeviceHours()));
+            losses.getCausesList().stream()
+                    .filter(loss -> COLUMNS.containsKey(loss.getCause()))
+                    .forEach(loss -> cells.add(LossTable.share(loss.getDeviceHours(), losses)));
+            table.row(cells.toArray());
         }
         return table;
     }
 
     private static String assumptions(FaultTrace trace, FaultReplay.Setting setting) {
-        return "  (a job on " + setting.gang() + " of " + Words.counted(setting.nodes(), "node") + ", of which "
+        String job = setting.racks()
+                .map(racks ->
+                        Words.counted(setting.nodes() / racks.nodes(), "rack") + " of " + racks.nodes() + ", out of ")
+                .orElse(setting.gang() + " of ");
+        return "  (a job on " + job + Words.counted(setting.nodes(), "node") + ", of which "
                 + trace.nodes().size() + (trace.nodes().size() == 1 ? " fails" : " fail") + ", for "
                 + Math.round(trace.lengthMillis() / (double) Duration.ofDays(1).toMillis()) + " days; detection "
                 + Quantity.formatDuration(setting.detection()) + ", restart "

@@ -3,13 +3,12 @@ package io.surestate.sim.faults;
 import io.surestate.api.v1.LossCause;
 import io.surestate.api.v1.LossStatement;
 import io.surestate.scheduler.losses.LossTally;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 
 /**
  * Runs one gang through a fault trace. The job has only its own nodes and spares: a repaired node becomes a spare, and with
@@ -22,8 +21,7 @@ public final class FaultReplay {
 
     private final Setting setting;
     private final LossTally tally = new LossTally();
-    private final Set<String> members = new HashSet<>();
-    private final Set<String> spares = new LinkedHashSet<>();
+    private final GangLayout layout;
 
     /** By node, its open faults, and since when it has had any. */
     private final Map<String, Integer> faults = new HashMap<>();
@@ -55,6 +53,7 @@ public final class FaultReplay {
      * @param saving for which a checkpoint pauses the job
      * @param detection from a fault until the gang is stopped
      * @param restart from then until it works again
+     * @param racks is empty if any spare can replace any node
      */
     public record Setting(
             int nodes,
@@ -64,7 +63,23 @@ public final class FaultReplay {
             long interval,
             long saving,
             long detection,
-            long restart) {}
+            long restart,
+            Optional<Racks> racks) {
+
+        /** Returns how many racks the job leaves empty while no node is down. */
+        public int spareRacks() {
+            return racks.map(size -> (gang + spares) / size.nodes() - gang / size.sliceNodes() / size.slices())
+                    .orElse(0);
+        }
+    }
+
+    /** The racks that the job's nodes and spares fill. Each slice of the job must lie in one. */
+    public record Racks(int nodes, int sliceNodes) {
+        /** Returns how many slices a rack holds. */
+        public int slices() {
+            return nodes / sliceNodes;
+        }
+    }
 
     /**
      * What became of the job.
@@ -73,31 +88,34 @@ public final class FaultReplay {
      */
     public record Outcome(LossStatement losses, double effective, int restarts) {}
 
-    private FaultReplay(Setting setting) {
+    private FaultReplay(Setting setting, List<String> nodes) {
         this.setting = setting;
+        this.layout =
+                new GangLayout(nodes, setting.racks().orElse(new Racks(nodes.size(), setting.gang())), setting.gang());
     }
 
     public static Outcome of(FaultTrace trace, Setting setting) {
-        return new FaultReplay(setting).play(trace);
+        return new FaultReplay(setting, chooseNodes(trace, setting)).play(trace);
     }
 
     /** Spreads the trace's nodes evenly among those that never failed, so that any part of the cluster has its share of them. */
-    private void chooseNodes(FaultTrace trace) {
+    private static List<String> chooseNodes(FaultTrace trace, Setting setting) {
+        List<String> nodes = new ArrayList<>();
         long traced = trace.nodes().size();
         for (int at = 0; at < setting.gang() + setting.spares(); at++) {
             int before = (int) (at * traced / setting.nodes());
-            spares.add(
+            nodes.add(
                     (at + 1) * traced / setting.nodes() > before ? trace.nodes().get(before) : "\0" + at);
         }
+        return nodes;
     }
 
     private Outcome play(FaultTrace trace) {
-        chooseNodes(trace);
-        Set<String> own = Set.copyOf(spares);
+
         replaceMembers();
         for (FaultTrace.Event event : trace.events()) {
             advanceTo(event.millis());
-            if (own.contains(event.node())) {
+            if (layout.has(event.node())) {
                 apply(event);
             }
         }
@@ -144,22 +162,17 @@ public final class FaultReplay {
     /** The time of a run is counted at its end, when it is known how much was kept. */
     private void pass(long millis) {
         now += millis;
-        add(LossCause.LOSS_CAUSE_SPARE, "", spares.size(), millis);
+        add(LossCause.LOSS_CAUSE_SPARE, "", layout.spares(), millis);
         switch (phase) {
-            case STARTING -> add(LossCause.LOSS_CAUSE_START_UP, culprit, members.size(), millis);
-            case HANGING -> add(LossCause.LOSS_CAUSE_STALL, culprit, members.size(), millis);
-            case WAITING -> add(LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, culprit, members.size(), millis);
+            case STARTING -> add(LossCause.LOSS_CAUSE_START_UP, culprit, layout.members(), millis);
+            case HANGING -> add(LossCause.LOSS_CAUSE_STALL, culprit, layout.members(), millis);
+            case WAITING -> add(LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, culprit, layout.members(), millis);
             case RUNNING -> {}
         }
     }
 
     private void replaceMembers() {
-        for (Iterator<String> next = spares.iterator();
-                next.hasNext() && members.size() < setting.gang();
-                next.remove()) {
-            members.add(next.next());
-        }
-        enter(members.size() == setting.gang() ? Phase.STARTING : Phase.WAITING);
+        enter(layout.complete() ? Phase.STARTING : Phase.WAITING);
     }
 
     private void apply(FaultTrace.Event event) {
@@ -167,13 +180,12 @@ public final class FaultReplay {
         int open = faults.merge(node, event.starts() ? 1 : -1, Integer::sum);
         if (event.starts() && open == 1) {
             downSince.put(node, now);
-            spares.remove(node);
-            if (members.contains(node)) {
+            if (layout.fail(node)) {
                 memberFails(node);
             }
         } else if (open == 0) {
             add(LossCause.LOSS_CAUSE_DOWN, node, 1, now - Objects.requireNonNull(downSince.remove(node)));
-            spares.add(node);
+            layout.repair(node);
             if (phase == Phase.WAITING) {
                 replaceMembers();
             }
@@ -189,7 +201,6 @@ public final class FaultReplay {
             }
             enter(Phase.HANGING);
         }
-        members.remove(node);
     }
 
     /** @param unsaved the cause of the time since the last checkpoint */
