@@ -4,8 +4,6 @@ import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.BootClock;
 import io.surestate.agent.output.OutputStreams;
 import io.surestate.daemon.ServiceManager;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -48,9 +46,9 @@ final class AgentProcess implements AutoCloseable {
         this.owned = List.copyOf(owned);
     }
 
-    /** Lets a pool switch the simulated nodes, if the directory exists. Only before the start. */
-    void switchBy(Path directory) {
-        power = Optional.of(directory).filter(Files::isDirectory).map(present -> new FakePower(present, cores));
+    /** Lets files switch the simulated nodes. It must be called before the start. */
+    void switchBy(FakePower files) {
+        power = Optional.of(files);
     }
 
     /** Starts the poll loops; that of the cores also pings the systemd watchdog. */

@@ -22,6 +22,7 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.client.ClusterClient;
 import io.surestate.manifest.hardware.FakeNodes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class FakeNodesAssembly {
                     clock.nowMillis() + random.nextLong(START_SPREAD_MILLIS)));
         }
         AgentProcess process = new AgentProcess(agent.threads(), clock, cores, () -> {}, output, List.copyOf(clients));
-        process.switchBy(agent.data("power"));
+        process.switchBy(new FakePower(agent.data("power"), Files.createDirectories(agent.data("down")), cores));
         return process;
     }
 
