@@ -206,7 +206,9 @@ public final class StartEstimates {
     private void committing(Plan plan) {
         idleTimers = 0;
         for (Job victim : scheduler.victims(plan)) {
-            ends.removeIf(end -> end.job().getUid().equals(victim.getUid()));
+            if (scheduler.stops(plan, victim)) {
+                ends.removeIf(end -> end.job().getUid().equals(victim.getUid()));
+            }
             recordEnd(
                     new End(now(), victim, true),
                     cluster.state().job(victim.getUid()).orElseThrow());

@@ -3,13 +3,17 @@ package io.surestate.scheduler.virtual;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Drives a queue on a virtual cluster as a leader would. Preempted gangs stop at once. Not thread-safe. */
 public final class VirtualScheduler {
@@ -49,6 +53,18 @@ public final class VirtualScheduler {
                 queue.planned(plan, Collections.emptyMap());
             });
         }
+    }
+
+    /** Returns whether a plan stops a victim whole, before it is committed. Otherwise the victim only shrinks. */
+    public boolean stops(Plan plan, Job victim) {
+        Set<String> evicted = plan.getGangsList().stream()
+                .flatMap(gang -> gang.getEvictionsList().stream())
+                .map(eviction -> eviction.getAllocation().getId())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return JobFacts.allocations(
+                        cluster.state(), cluster.state().job(victim.getUid()).orElseThrow())
+                .stream()
+                .allMatch(held -> evicted.contains(held.getId()));
     }
 
     /** Returns the jobs that a plan evicts, before it is committed. */

@@ -52,7 +52,7 @@ class PreemptionTest {
     }
 
     @Test
-    void stopsAWholeGangAndSparesThoseThatDoNotHelp() {
+    void shrinksAGangAndSparesThoseThatDoNotHelp() {
         Job.Builder elastic = job("b", "elastic", 2, 7, 0);
         elastic.getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
         cluster.run(elastic);
@@ -61,7 +61,8 @@ class PreemptionTest {
         cluster.run(job("owner", "mine", 1, 7, 0));
         cluster.pass(1_000);
         assertThat(cluster.preemptions).containsExactly(List.of("mine", "elastic"));
-        assertThat(cluster.live("elastic").getStatus().getPreemptions()).isOne();
+        assertThat(cluster.nodesOf("elastic")).hasSize(1);
+        assertThat(cluster.live("elastic").getStatus().getPreemptions()).isZero();
     }
 
     @Test

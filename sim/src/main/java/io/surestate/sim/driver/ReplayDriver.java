@@ -255,7 +255,9 @@ public final class ReplayDriver {
     }
 
     private void committing(Plan plan) {
-        cluster.victims(plan.getGangsList()).forEach(this::interrupt);
+        scheduler.victims(plan).stream()
+                .filter(victim -> scheduler.stops(plan, victim))
+                .forEach(victim -> interrupt(victim.getUid()));
         for (GangPlacement gang : plan.getGangsList()) {
             String uid = gang.getJobUid();
             SimulatedJob model = unfinished.get(uid);

@@ -188,4 +188,21 @@ class ReplayDriverTest implements ReplayHooks {
     void failsWhenNothingMoreCanHappen() {
         assertThatIllegalStateException().isThrownBy(() -> driver.runWhile(() -> true));
     }
+
+    @Test
+    void anElasticJobThatShrinksKeepsItsEnd() {
+        cluster.apply(Envelope.newBuilder()
+                .setPutTenant(PutTenant.newBuilder()
+                        .setCreate(true)
+                        .setTenant(TenantUpdate.newBuilder().setName("log").setPreemptLowerPriority(true))));
+        Job.Builder elastic = LogJobs.onCores(1);
+        elastic.getSpecBuilder().getGroupsBuilder(0).setCount(2).setMinCount(1);
+        Job.Builder urgent = LogJobs.onCores(1);
+        urgent.getSpecBuilder().setPriority(1);
+        submit(1, 1, elastic, 2_000);
+        submit(1_000, 2, urgent, 500);
+        finish();
+
+        assertThat(events).containsExactly("1 start j1", "1000 start j2", "1500 end j2", "2001 end j1");
+    }
 }

@@ -17,20 +17,22 @@ import java.util.TreeMap;
 public final class ElasticMembership {
     private ElasticMembership() {}
 
-    /**
-     * Whether the group stays at or above its minimum without this task, and has no finished task whose work could not
-     * be redone.
-     */
+    /** Returns whether the group can shrink, and stays at or above its minimum without this task. */
     static boolean canDoWithout(JobEntry entry, Task task) {
         TaskGroup group = entry.group(task.getGroup()).orElseThrow();
-        return GroupSize.elastic(group)
-                && entry.tasks().stream()
-                        .filter(other -> other.getGroup().equals(task.getGroup()))
-                        .noneMatch(other -> other.getState() == TaskState.TASK_STATE_SUCCEEDED)
+        return canShrink(entry, group)
                 && staying(entry, group).stream()
                                 .filter(other -> other.getIndex() != task.getIndex())
                                 .count()
                         >= GroupSize.min(group);
+    }
+
+    /** Returns whether the group is elastic, and has no finished task whose work could not be redone. */
+    public static boolean canShrink(JobEntry entry, TaskGroup group) {
+        return GroupSize.elastic(group)
+                && entry.tasks().stream()
+                        .filter(task -> task.getGroup().equals(group.getName()))
+                        .noneMatch(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED);
     }
 
     /** Stops a task for good; its gang goes on. */

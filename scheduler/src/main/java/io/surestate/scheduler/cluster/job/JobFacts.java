@@ -9,8 +9,10 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationRef;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
@@ -176,5 +178,18 @@ public final class JobFacts {
         return predicted < QueuedJob.UNLIMITED && !JobTypes.isService(job)
                 ? OptionalLong.of(predicted)
                 : OptionalLong.empty();
+    }
+
+    /** Returns the evictions of these allocations, for a plan. */
+    public static List<Eviction> evictions(List<Allocation> allocations, String reason) {
+        return allocations.stream()
+                .map(allocation -> Eviction.newBuilder()
+                        .setAllocation(AllocationRef.newBuilder()
+                                .setNode(allocation.getNode())
+                                .setId(allocation.getId())
+                                .setEpoch(allocation.getEpoch()))
+                        .setReason(reason)
+                        .build())
+                .toList();
     }
 }

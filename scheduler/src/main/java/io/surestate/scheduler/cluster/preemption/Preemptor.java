@@ -46,6 +46,9 @@ public final class Preemptor {
     private final BlockedPreemptions blocked = new BlockedPreemptions();
     private boolean unfinished;
 
+    /** The allocations of a job on reserved nodes, and the first window that excludes it. */
+    private record Intruder(Window window, List<Allocation> allocations) {}
+
     public Preemptor(UsageTracker tracker, PendingJobs pending) {
         this.tracker = tracker;
         this.pending = pending;
@@ -60,10 +63,10 @@ public final class Preemptor {
         return unfinished;
     }
 
-    /** Evicts the jobs of other tenants from the nodes of windows that have begun. */
+    /** Evicts the jobs of other tenants from the nodes of windows that have begun. An elastic gang shrinks if it can. */
     public List<GangPlacement> clearReservedNodes(ReservationCalendar calendar) {
         ClusterState state = tracker.state();
-        Map<String, Window> intruders = new TreeMap<>();
+        Map<String, Intruder> intruders = new TreeMap<>();
         for (Window window : calendar.active()) {
             if (window.preallocated()) {
                 continue;
@@ -73,27 +76,32 @@ public final class Preemptor {
                     .flatMap(node -> node.allocations().stream())
                     .filter(allocation -> allocation.hasTask()
                             && !window.admits(tracker.tree().path(allocation.getTenant())))
-                    .forEach(allocation ->
-                            intruders.putIfAbsent(allocation.getTask().getJobUid(), window));
+                    .forEach(allocation -> intruders
+                            .computeIfAbsent(
+                                    allocation.getTask().getJobUid(), first -> new Intruder(window, new ArrayList<>()))
+                            .allocations()
+                            .add(allocation));
         }
         long soon = calendar.now() - state.meta().getWallOffsetMillis() + EXPIRING_MILLIS;
         List<GangPlacement> gangs = new ArrayList<>();
         DisruptionBudgets budgets = new DisruptionBudgets(state);
         int evictions = 0;
-        for (Map.Entry<String, Window> intruder : intruders.entrySet()) {
+        for (Map.Entry<String, Intruder> intruder : intruders.entrySet()) {
             Optional<JobEntry> victim = state.job(intruder.getKey())
                     .filter(entry -> Victim.isStoppable(entry.job()) && !expiresBy(entry.job(), soon));
             if (victim.isEmpty()) {
                 continue;
             }
-            boolean granted = budgets.take(victim.get().job());
-            List<Allocation> allocations = granted ? JobFacts.allocations(state, victim.get()) : List.of();
-            if (!allocations.isEmpty() && evictions + allocations.size() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
+            List<Allocation> allocations = new GangParts(state, victim.get().job())
+                    .endingWith(intruder.getValue().allocations());
+            if (!allocations.isEmpty()
+                    && budgets.take(victim.get().job())
+                    && evictions + allocations.size() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
                 evictions += allocations.size();
                 gangs.add(GangPlacement.newBuilder()
-                        .addAllEvictions(Victim.evictions(
+                        .addAllEvictions(JobFacts.evictions(
                                 allocations,
-                                "reservation " + intruder.getValue().name() + " has begun"))
+                                "reservation " + intruder.getValue().window().name() + " has begun"))
                         .build());
             }
         }
@@ -112,7 +120,7 @@ public final class Preemptor {
         if (candidates.isEmpty()) {
             return Optional.empty();
         }
-        List<Victim> running = Victim.all(tracker, calendar.now());
+        List<Victim> victims = shrinkingFirst(Victim.all(tracker, calendar.now()));
         FutureViews views = new FutureViews(tracker.state(), List.of(), true);
         for (QueuedJob job : candidates.subList(0, Math.min(SEARCHES_MAX, candidates.size()))) {
             PendingJobs.Entry entry = pending.of(job);
@@ -124,7 +132,7 @@ public final class Preemptor {
                             .map(BackfillReservation::reserved)
                             .orElse(Reserved.NOTHING));
             NodeScope scope = tracker.imex().narrow(tracker.state(), entry.job(), permitted);
-            List<Victim> victims = entry.job().hasReplicaOf() ? shrinkingFirst(running) : running;
+
             blocked.clear(entry.job().getUid());
             for (int level : levels(job)) {
                 Optional<GangPlacement> gang = withinMinReady(
@@ -142,7 +150,7 @@ public final class Preemptor {
         return Optional.empty();
     }
 
-    /** A replica comes and goes with its load, so it shrinks elastic gangs before it stops any. */
+    /** Elastic gangs shrink before any gang is stopped. */
     private List<Victim> shrinkingFirst(List<Victim> running) {
         return running.stream()
                 .flatMap(victim -> victim.inParts(tracker).stream())

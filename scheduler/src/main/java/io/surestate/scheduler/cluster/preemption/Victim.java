@@ -4,33 +4,23 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.AllocationRef;
-import io.surestate.api.v1.AllocationState;
-import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.query.ShrinkOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * A running gang that could be preempted.
+ * A running gang that could be preempted, or a part of an elastic one.
  *
  * @param level its {@link TenantUsage#guaranteeLevel}, counting only older allocations. It never falls while the gang
  *     keeps its size, because older allocations only end
@@ -90,58 +80,37 @@ record Victim(Job job, List<Allocation> allocations, Quantities usage, int level
                 entry.job(), allocations, usage, level, (double) Math.max(0, now - since) * QuotaMeter.size(usage));
     }
 
-    /**
-     * Splits an elastic gang into the slices that it can do without, in their {@link ShrinkOrder}, followed by the rest. Any
-     * other gang stays whole.
-     */
+    /** Splits the gang into its {@link GangParts}. Those that it can do without lose no work. */
     List<Victim> inParts(UsageTracker tracker) {
-        List<Victim> parts = new ArrayList<>();
-        Set<String> surplus = new TreeSet<>();
-        for (TaskGroup group : job.getSpec().getGroupsList()) {
-            int size = Math.max(1, group.getTopology().getSliceTasks());
-            NavigableMap<Integer, List<Allocation>> slices = new TreeMap<>();
-            allocations.stream()
-                    .filter(one ->
-                            GroupSize.elastic(group) && one.getTask().getGroup().equals(group.getName()))
-                    .filter(one -> one.getState() == AllocationState.ALLOCATION_STATE_BOUND)
-                    .forEach(one -> slices.computeIfAbsent(one.getTask().getIndex() / size, first -> new ArrayList<>())
-                            .add(one));
-            NavigableMap<Integer, String> nodes = new TreeMap<>();
-            slices.values()
-                    .forEach(slice ->
-                            slice.forEach(one -> nodes.put(one.getTask().getIndex(), one.getNode())));
-            Iterator<Integer> order =
-                    ShrinkOrder.of(tracker.state(), group, nodes).iterator();
-            while (slices.size() * size > GroupSize.min(group)) {
-                List<Allocation> slice = Objects.requireNonNull(slices.remove(order.next()));
-                slice.forEach(one -> surplus.add(one.getId()));
-                parts.add(part(tracker, slice, 0));
-            }
+        if (job.getSpec().getGroupsList().stream().noneMatch(GroupSize::elastic)) {
+            return List.of(this);
         }
-        parts.add(part(
-                tracker,
-                allocations.stream()
-                        .filter(one -> !surplus.contains(one.getId()))
-                        .toList(),
-                lostWork));
-        return parts;
-    }
-
-    private Victim part(UsageTracker tracker, List<Allocation> some, double lost) {
-        return new Victim(
-                job, some, some.stream().map(tracker::measure).reduce(Quantities.ZERO, Quantities::plus), level, lost);
-    }
-
-    /** Evicting every allocation stops the whole gang, also an elastic one. */
-    static List<Eviction> evictions(List<Allocation> allocations, String reason) {
-        return allocations.stream()
-                .map(allocation -> Eviction.newBuilder()
-                        .setAllocation(AllocationRef.newBuilder()
-                                .setNode(allocation.getNode())
-                                .setId(allocation.getId())
-                                .setEpoch(allocation.getEpoch()))
-                        .setReason(reason)
-                        .build())
+        GangParts parts = new GangParts(tracker.state(), job);
+        return Stream.concat(
+                        parts.surplus().stream().map(part -> with(tracker, part, 0)),
+                        parts.others().stream().map(part -> with(tracker, part, lostWork)))
                 .toList();
+    }
+
+    /** Joins the parts of each gang. A gang that could not go on without them is stopped whole. */
+    static List<Victim> joined(UsageTracker tracker, List<Victim> parts) {
+        Map<String, List<Victim>> byJob = new LinkedHashMap<>();
+        parts.forEach(part -> byJob.computeIfAbsent(part.job.getUid(), first -> new ArrayList<>())
+                .add(part));
+        return byJob.values().stream()
+                .map(own -> {
+                    Victim last = own.get(own.size() - 1);
+                    List<Allocation> taken = own.stream()
+                            .flatMap(part -> part.allocations.stream())
+                            .toList();
+                    return last.with(
+                            tracker, new GangParts(tracker.state(), last.job).endingWith(taken), last.lostWork);
+                })
+                .sorted(Comparator.comparingDouble(Victim::lostWork))
+                .toList();
+    }
+
+    private Victim with(UsageTracker tracker, List<Allocation> some, double lost) {
+        return new Victim(job, some, tracker.held(some).amounts(), level, lost);
     }
 }

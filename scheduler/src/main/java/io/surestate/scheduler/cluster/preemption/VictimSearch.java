@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.DefaultScheduler;
@@ -23,10 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the cheapest gangs whose preemption lets one job start at a given guarantee level, on the fewest domains. Single use.
@@ -49,7 +52,13 @@ final class VictimSearch {
     /** Holds the gang as the probes place it. */
     private PendingGang request;
 
-    private record Solution(List<Victim> victims, GangPlacement placement) {}
+    private record Solution(List<Victim> victims, GangPlacement placement) {
+        int evictions() {
+            return victims.stream()
+                    .mapToInt(victim -> victim.allocations().size())
+                    .sum();
+        }
+    }
 
     VictimSearch(
             UsageTracker tracker,
@@ -103,6 +112,7 @@ final class VictimSearch {
                 .orElse(candidates.size());
         return cheapest.apply(needed)
                 .map(this::spare)
+                .map(this::join)
                 .filter(solution -> level > 0 || !solution.victims().isEmpty())
                 .map(this::plan)
                 .filter(gang -> gang.getEvictionsCount() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
@@ -134,7 +144,7 @@ final class VictimSearch {
 
     private Optional<Solution> probe(List<Victim> victims) {
         TenantUsage usage = tracker.usage().overlay();
-        victims.forEach(victim -> subtract(victim, usage));
+        subtract(victims, usage);
         scheduler.show(views.after(victims.stream()
                 .flatMap(victim -> victim.allocations().stream())
                 .toList()));
@@ -145,18 +155,28 @@ final class VictimSearch {
                 .map(placement -> new Solution(victims, placement));
     }
 
-    /** The victim still counts as a running job if only a part of its gang is stopped. */
-    private void subtract(Victim victim, TenantUsage usage) {
-        if (!sharesLimit(victim)) {
-            usage.add(victim.job().getTenant(), victim.usage().times(-1));
-            return;
+    /** A gang counts as a running job until its last part is stopped. */
+    private void subtract(List<Victim> victims, TenantUsage usage) {
+        Map<String, Integer> remaining = new TreeMap<>();
+        for (Victim victim : victims) {
+            if (sharesLimit(victim)) {
+                int left = remaining.computeIfAbsent(victim.job().getUid(), this::countAllocations)
+                        - victim.allocations().size();
+                remaining.put(victim.job().getUid(), left);
+                usage.add(
+                        tracker.rules().accounts(victim.job()),
+                        tracker.held(victim.allocations()),
+                        -1,
+                        left == 0 ? -1 : 0);
+            } else {
+                usage.add(victim.job().getTenant(), victim.usage().times(-1));
+            }
         }
-        boolean whole = tracker.state()
-                .job(victim.job().getUid())
-                .filter(entry -> JobFacts.allocations(tracker.state(), entry).size()
-                        == victim.allocations().size())
-                .isPresent();
-        usage.add(tracker.rules().accounts(victim.job()), tracker.held(victim.allocations()), -1, whole ? -1 : 0);
+    }
+
+    private int countAllocations(String uid) {
+        return JobFacts.allocations(tracker.state(), tracker.state().job(uid).orElseThrow())
+                .size();
     }
 
     private boolean sharesLimit(Victim victim) {
@@ -197,7 +217,29 @@ final class VictimSearch {
                 .or(() -> probe(
                         found.victims().stream().filter(onNodes.or(related)).toList()))
                 .orElse(found);
-        List<Victim> victims = best.victims();
+        return spareSingly(best.victims().size() > SPARING_PROBES_MAX ? spareOtherDevices(best) : best);
+    }
+
+    /** Keeps only the victims whose devices the job takes, if it fits then. A large elastic gang has too many parts to try each. */
+    private Solution spareOtherDevices(Solution found) {
+        Set<String> taken = found.placement().getPlacementsList().stream()
+                .flatMap(task -> devices(task.getNode(), task.getClaim()))
+                .collect(Collectors.toCollection(TreeSet::new));
+        return probe(found.victims().stream()
+                        .filter(victim -> victim.allocations().stream()
+                                .flatMap(one -> devices(one.getNode(), one.getClaim()))
+                                .anyMatch(taken::contains))
+                        .toList())
+                .orElse(found);
+    }
+
+    private static Stream<String> devices(String node, Claim claim) {
+        return claim.getDevicesList().stream().map(device -> node + "/" + device.getOrdinal());
+    }
+
+    private Solution spareSingly(Solution found) {
+        Solution best = found;
+        List<Victim> victims = found.victims();
         for (int i = victims.size() - 1; i >= Math.max(0, victims.size() - SPARING_PROBES_MAX); i--) {
             Victim spared = victims.get(i);
             best = probe(best.victims().stream()
@@ -208,6 +250,14 @@ final class VictimSearch {
         return best;
     }
 
+    /** An elastic gang that has to stop whole frees more than its chosen parts, which may spare other victims. */
+    private Solution join(Solution found) {
+        Solution joined = new Solution(Victim.joined(tracker, found.victims()), found.placement());
+        return joined.evictions() > found.evictions() || found.victims().size() > SPARING_PROBES_MAX
+                ? spareSingly(joined)
+                : joined;
+    }
+
     private GangPlacement plan(Solution solution) {
         GangPlacement.Builder gang = solution.placement().toBuilder().setNominate(true);
         for (Victim victim : solution.victims()) {
@@ -216,7 +266,7 @@ final class VictimSearch {
                             ? "higher priority of "
                             : "borrowed quota reclaimed for ";
             gang.addAllEvictions(
-                    Victim.evictions(victim.allocations(), why + JobFacts.nameFor(victim.job(), job.job())));
+                    JobFacts.evictions(victim.allocations(), why + JobFacts.nameFor(victim.job(), job.job())));
         }
         return gang.build();
     }

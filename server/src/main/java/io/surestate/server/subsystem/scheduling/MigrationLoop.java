@@ -1,8 +1,5 @@
 package io.surestate.server.subsystem.scheduling;
 
-import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.AllocationRef;
-import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -150,8 +147,8 @@ public final class MigrationLoop implements Controller {
                 .setJobUid(gang.jobUid())
                 .setGeneration(entry.job().getGeneration())
                 .setAttempt(entry.job().getStatus().getAttempt())
-                .setMove(gang.reason());
-        gang.allocations().forEach(allocation -> move.addEvictions(eviction(allocation)));
+                .setMove(gang.reason())
+                .addAllEvictions(JobFacts.evictions(gang.allocations(), ""));
         // A gang that only shrinks off a hot node could be placed there again.
         return !gang.underPressure() && hasEnough(view, entry, gang)
                 ? Optional.of(move.build())
@@ -190,15 +187,6 @@ public final class MigrationLoop implements Controller {
                 .filter(node -> !node.ready())
                 .findFirst()
                 .map(node -> "node " + node.node().getName() + ", where its other tasks are, does not answer");
-    }
-
-    private static Eviction eviction(Allocation allocation) {
-        return Eviction.newBuilder()
-                .setAllocation(AllocationRef.newBuilder()
-                        .setNode(allocation.getNode())
-                        .setId(allocation.getId())
-                        .setEpoch(allocation.getEpoch()))
-                .build();
     }
 
     /** Whether it can do without those tasks, or has spares for them: tried on the state at hand. */
