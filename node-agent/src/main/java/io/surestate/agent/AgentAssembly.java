@@ -97,7 +97,7 @@ final class AgentAssembly {
         this.power = PowerAssembly.of(agent, identity, node.devices(), clock);
         this.settings = DriverAssembly.settings(agent, identity, node::spec, tools, containers);
         this.fileSystems = new FileSystemStage(settings.shares(), AgentThreads.hooks("mounts", 1));
-        this.hooks = HooksAssembly.of(agent, attached, settings, node::spec);
+        this.hooks = HooksAssembly.of(agent, attached, settings, node);
         this.segments = DriverAssembly.segments(agent, settings);
         this.logins =
                 agent.tls().map(tls -> new LoginStage(LoginStage.SOCKET, settings.servers(), tls, threads.commands()));
@@ -138,7 +138,7 @@ final class AgentAssembly {
     private AgentProcess process(boolean ownWatchdog) throws IOException {
 
         ImexAssembly.start(agent, node.devices(), settings);
-        node.watch("detach", hooks.attach()::problem);
+
         UsageMeter usage = usage();
         ProgressWatch progress = ProgressAssembly.of(agent, settings, clock, scans.table(), fileSystems);
         List<TaskStage> stages = stages();

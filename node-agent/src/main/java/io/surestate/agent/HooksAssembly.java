@@ -20,7 +20,6 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.NodeAccounts;
 import io.surestate.api.v1.DesiredTask;
-import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Hook;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +44,7 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
     private static final int JOB_HOOKS_MAX = 16;
 
     static HooksAssembly of(
-            AgentContext agent, AttachJournal attached, DriverSettings settings, Supplier<NodeSpec> node)
+            AgentContext agent, AttachJournal attached, DriverSettings settings, MonitoringAssembly node)
             throws IOException {
         HooksConfig config = set(agent.config().hooks());
         String nodeName = set(agent.config().nodeName());
@@ -54,20 +52,23 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
         Map<String, String> environment =
                 config.equals(HooksConfig.NONE) ? Map.of() : publishAccounts(settings, agent.data("accounts"));
         JobFacts facts = new JobFacts(
-                node,
+                node::spec,
                 new AccountLookups<>(
                         task -> account(settings, task).map(own -> own.withRequestedGroup(task.getGroup())),
                         agent.threads().commands()));
-        AttachStage attach = new AttachStage(new PoolScripts(
-                new HookHost(
-                        nodeName,
-                        settings.bootId(),
-                        attached.root(),
-                        AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX),
-                        environment),
-                hook(config.attach())
-                        .flatMap(first -> hook(config.detach()).map(second -> new PoolScripts.Hooks(first, second))),
-                facts));
+        AttachStage attach = new AttachStage(
+                new PoolScripts(
+                        new HookHost(
+                                nodeName,
+                                settings.bootId(),
+                                attached.root(),
+                                AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX),
+                                environment),
+                        hook(config.attach())
+                                .flatMap(first ->
+                                        hook(config.detach()).map(second -> new PoolScripts.Hooks(first, second))),
+                        facts),
+                node.devices()::replaceCondition);
         if (config.equals(HooksConfig.NONE)) {
             // Hooks that are configured later must not take up jobs that ended long ago.
             DurableFiles.removeTree(directory);

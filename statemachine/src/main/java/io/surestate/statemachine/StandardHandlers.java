@@ -134,6 +134,7 @@ final class StandardHandlers implements CommandHandlers {
             case FENCE_NODE -> fenceNode.decide(txn, envelope.getFenceNode());
             case CORDON_NODE -> cordon.cordon(txn, caller, envelope.getCordonNode());
             case UNCORDON_NODE -> cordon.uncordon(txn, envelope.getUncordonNode());
+            case CHANGE_CORDONS -> cordon.change(txn, caller, envelope.getChangeCordons());
             case PLAN_NODE -> plannedNodes.plan(txn, envelope.getPlanNode());
             case REMOVE_NODE -> removeNode.decide(txn, envelope.getRemoveNode());
             case LABEL_NODE -> labelNode.decide(txn, envelope.getLabelNode());

@@ -11,8 +11,9 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 
 /** Reports the progress of a drain: one updating line on a terminal, otherwise a line per change. Not thread-safe. */
 final class DrainProgress {
@@ -45,10 +46,13 @@ final class DrainProgress {
 
     /** Waits until the node is empty; fails as refused if it is undrained meanwhile. */
     void await() {
-        List<String> left = new ArrayList<>(nodes);
+        Queue<String> left = new ArrayDeque<>(nodes);
         while (!left.isEmpty()) {
             try {
-                left.removeIf(this::isEmpty);
+                // Progress is that of one node at a time, or a rack would print a line for each node in every poll.
+                while (!left.isEmpty() && isEmpty(left.element(), left.size() - 1)) {
+                    left.remove();
+                }
             } catch (SurestateException e) {
                 if (e.category() != ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {
                     throw e;
@@ -67,7 +71,7 @@ final class DrainProgress {
         show();
     }
 
-    private boolean isEmpty(String node) {
+    private boolean isEmpty(String node, int further) {
         GetNodeResponse reply = poll(node);
         int left = reply.getUsage().getAllocations();
         if (left == 0) {
@@ -76,7 +80,8 @@ final class DrainProgress {
         if (!reply.getNode().getStatus().getCordon().getDrain()) {
             throw CliException.refused("NOT_DRAINING: " + node + " (expected: draining; the drain was cancelled)");
         }
-        report(node + ": " + left + " allocations left: " + waits(reply));
+        report(node + ": " + left + " allocations left: " + waits(reply)
+                + (further == 0 ? "" : " (then " + Words.counted(further, "more node") + ")"));
         return false;
     }
 

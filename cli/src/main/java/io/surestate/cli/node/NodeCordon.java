@@ -1,13 +1,12 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.v1.CordonNodeRequest;
-import io.surestate.api.v1.CordonNodeResponse;
-import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.CordonChange;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +19,8 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  ssctl node cordon node-17 --reason \"fan noise\"",
             "  ssctl node cordon node-17 node-18",
-            "  ssctl node cordon 'node-[17-24]'"
+            "  ssctl node cordon 'node-[17-24]'",
+            "  ssctl node cordon --domain rack=r7"
         })
 public final class NodeCordon extends ClusterCommand {
 
@@ -36,19 +36,13 @@ public final class NodeCordon extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        for (NodeNames.Target target : nodes.each()) {
-            CordonNodeResponse reply = session.call(
-                    NodesGrpc.getCordonNodeMethod(),
-                    CordonNodeRequest.newBuilder()
-                            .setHeader(session.header(target.requestId()))
-                            .setName(target.node())
-                            .setReason(reason)
-                            .build());
-            context.out()
-                    .println(target.node() + " is "
-                            + (reply.getNode().getStatus().getCordon().getDrain() ? "still draining" : "cordoned")
-                            + ", at revision " + reply.getRevision());
-        }
+        nodes.change(
+                context,
+                session,
+                CordonChange.cordon(reason),
+                Optional.of((node, status, revision) -> context.out()
+                        .println(node + " is " + (status.getCordon().getDrain() ? "still draining" : "cordoned")
+                                + ", at revision " + revision)));
         return ExitCode.DONE;
     }
 }

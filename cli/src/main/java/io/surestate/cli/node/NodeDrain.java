@@ -1,14 +1,15 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.v1.CordonNodeRequest;
-import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.CordonChange;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Durations;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  ssctl node drain node-17 --reason \"kernel upgrade\" --deadline 2h --wait",
+            "  ssctl node drain --domain rack=r7 --reason firmware --wait",
             "  ssctl node drain node-17 node-18; ssctl node get node-17      what is still there, and why"
         })
 public final class NodeDrain extends ClusterCommand {
@@ -51,18 +53,9 @@ public final class NodeDrain extends ClusterCommand {
     protected int execute(Session session) {
         long deadlineMillis =
                 Durations.limit("--deadline", deadline).map(Duration::toMillis).orElse(0L);
-        for (NodeNames.Target target : nodes.each()) {
-            session.call(
-                    NodesGrpc.getCordonNodeMethod(),
-                    CordonNodeRequest.newBuilder()
-                            .setHeader(session.header(target.requestId()))
-                            .setName(target.node())
-                            .setReason(reason)
-                            .setDrain(true)
-                            .setDeadlineAfterMillis(deadlineMillis)
-                            .build());
-        }
-        DrainProgress progress = new DrainProgress(context, session, nodes.all());
+        List<String> names =
+                nodes.change(context, session, CordonChange.drain(reason, deadlineMillis), Optional.empty());
+        DrainProgress progress = new DrainProgress(context, session, names);
         if (wait) {
             progress.await();
         } else {

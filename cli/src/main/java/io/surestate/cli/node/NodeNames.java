@@ -1,13 +1,13 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
-import io.surestate.api.v1.NodesGrpc;
-import io.surestate.api.v1.UncordonNodeRequest;
-import io.surestate.api.v1.UncordonNodeResponse;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
+import io.surestate.command.cluster.CordonChange;
+import io.surestate.command.cluster.DomainOption;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Values;
@@ -15,14 +15,14 @@ import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The node arguments of a command that sends one request per node. */
+/** The nodes and domains that a command cordons, drains or opens. */
 final class NodeNames {
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "NODE",
             description = "Node names, or lists such as node[01-16,20],login1.")
     private List<String> words = new ArrayList<>();
@@ -30,39 +30,65 @@ final class NodeNames {
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
-    /** A node and its request id; empty = generate one. */
-    record Target(String node, String requestId) {}
+    @Mixin
+    private final DomainOption domains = new DomainOption();
 
-    /** Returns the nodes in argument order. The first uses the given request id; the others append their index. */
-    List<Target> each() {
-        List<String> names = all();
-        String first = mutation.requestId();
-        String last = first + "." + (names.size() - 1);
-        if (!first.isEmpty() && names.size() > 1 && last.length() > ApiLimits.REQUEST_ID_CHARS_MAX) {
-            throw CliException.usage("--request-id: " + first + " (expected: " + (last.length() - first.length())
-                    + " characters less, each node's number is added)");
+    /** Changes the nodes, and returns their names. */
+    List<String> change(
+            CliContext context, Session session, CordonChange change, Optional<CordonChange.Listener> listener) {
+        if (words.isEmpty() && !domains.isGiven()) {
+            throw CliException.usage("NODE: missing (expected: names of nodes, or --domain)");
         }
-        List<Target> targets = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            targets.add(new Target(names.get(i), first.isEmpty() || i == 0 ? first : first + "." + i));
+        List<String> names = new ArrayList<>();
+        for (String word : words) {
+            if (DomainNames.isDomain(word)) {
+                throw Values.bad("NODE", word, "the name of a node; for a domain, use --domain");
+            }
+            names.addAll(word.contains("[") || word.contains(",") ? expand(word) : List.of(word));
         }
-        return targets;
+        List<Node> members =
+                domains.nodes(session).stream().filter(DomainNames::takesCordon).toList();
+        if (domains.isGiven() && members.isEmpty()) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: --domain: all its nodes are PLANNED (expected: nodes that registered)");
+        }
+        members.forEach(node -> names.add(node.getName()));
+        change.apply(session, names, mutation.requestId(), listener);
+        warnOfOwnCordons(context, members, change);
+        return names;
     }
 
-    /** Uncordons or undrains each node. */
-    void uncordon(CliContext context, Session session, boolean drain) {
-        for (Target target : each()) {
-            UncordonNodeResponse reply = session.call(
-                    NodesGrpc.getUncordonNodeMethod(),
-                    UncordonNodeRequest.newBuilder()
-                            .setHeader(session.header(target.requestId()))
-                            .setName(target.node())
-                            .setDrain(drain)
-                            .build());
-            context.out()
-                    .println(target.node() + " " + result(reply.getNode().getStatus(), drain) + ", at revision "
-                            + reply.getRevision());
+    /** Opening the domain will also open a node that was closed for a fault of its own. */
+    private static void warnOfOwnCordons(CliContext context, List<Node> before, CordonChange change) {
+        if (!change.closes()
+                || before.stream()
+                                .map(node -> node.getStatus().getCordon().getReason())
+                                .distinct()
+                                .count()
+                        == 1) {
+            return;
         }
+        for (Node node : before) {
+            Cordon cordon = node.getStatus().getCordon();
+            if (node.getStatus().hasCordon()
+                    && !cordon.getAutomatic()
+                    && !cordon.getPool()
+                    && !cordon.getReason().equals(change.reason())) {
+                context.err()
+                        .println("ssctl: " + node.getName() + " was already closed, with the reason \""
+                                + cordon.getReason() + "\"; check it before you open the domain");
+            }
+        }
+    }
+
+    /** Uncordons or undrains the nodes. */
+    void uncordon(CliContext context, Session session, boolean drain) {
+        change(
+                context,
+                session,
+                CordonChange.open(drain),
+                Optional.of((node, status, revision) ->
+                        context.out().println(node + " " + result(status, drain) + ", at revision " + revision)));
     }
 
     static String result(NodeStatus status, boolean drain) {
@@ -72,12 +98,6 @@ final class NodeNames {
         }
         return "stays cordoned until it is healthy (" + kept.getReason() + ")"
                 + (status.getHealth().getRepairsMax() > 0 ? "; its repairs start again" : "");
-    }
-
-    List<String> all() {
-        return words.stream()
-                .flatMap(word -> word.contains("[") || word.contains(",") ? expand(word).stream() : Stream.of(word))
-                .toList();
     }
 
     private static List<String> expand(String list) {

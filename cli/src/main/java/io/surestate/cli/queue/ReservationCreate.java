@@ -4,11 +4,13 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CreateReservationRequest;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Recurrence;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.DomainOption;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl reservation create firmware --nodes 'gpu[01-16]' --start 2031-01-31T06:00 --duration 2h",
+            "  ssctl reservation create coolant --domain rack=r7 --start 2031-02-03T06:00 --duration 4h",
             "  ssctl reservation create nightly --nodes gpu01,gpu02 --for vision --start 2031-01-31T22:00 --duration 8h --repeat daily --time-zone Europe/Berlin"
         })
 public final class ReservationCreate extends ClusterCommand {
@@ -48,10 +51,12 @@ public final class ReservationCreate extends ClusterCommand {
 
     @Option(
             names = "--nodes",
-            required = true,
             paramLabel = "NODES",
             description = "Node names with commas and ranges, such as gpu[01-16].")
-    private String nodes = "";
+    private Optional<String> nodes = Optional.empty();
+
+    @Mixin
+    private final DomainOption domains = new DomainOption();
 
     @Option(
             names = "--for",
@@ -95,12 +100,16 @@ public final class ReservationCreate extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        if (nodes.isEmpty() && !domains.isGiven()) {
+            throw CliException.usage("--nodes: missing (expected: names of nodes, or --domain)");
+        }
         if (!ZoneId.getAvailableZoneIds().contains(timeZone)) {
             throw CliException.usage(Names.message("--time-zone", timeZone, "an IANA name, such as Europe/Berlin"));
         }
         AdvanceReservation.Builder reservation = AdvanceReservation.newBuilder()
                 .setName(name)
-                .addAllNodes(nodeNames())
+                .addAllNodes(nodes.map(ReservationCreate::expand).orElse(List.of()))
+                .addAllNodes(domains.nodes(session).stream().map(Node::getName).toList())
                 .addAllTenants(tenants.stream().map(String::strip).toList())
                 .setStartMillis(StartTime.millis(start, ZoneId.of(timeZone)))
                 .setDurationMillis(Durations.of("--duration", duration).toMillis())
@@ -117,7 +126,7 @@ public final class ReservationCreate extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    private List<String> nodeNames() {
+    private static List<String> expand(String nodes) {
         try {
             return HostList.expand(nodes).stream().map(String::strip).toList();
         } catch (HardwareException bad) {

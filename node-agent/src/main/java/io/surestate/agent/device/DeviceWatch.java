@@ -107,6 +107,12 @@ public final class DeviceWatch {
         snapshot = compose();
     }
 
+    /** Sets or clears a condition at once, for a caller that reports changes instead of polls. */
+    public synchronized void replaceCondition(String name, String reason) {
+        conditions.clear(name);
+        setCondition(name, reason);
+    }
+
     /** Sets all conditions whose names have this prefix, given the reason of each. */
     public synchronized void setConditions(String prefix, Map<String, String> reasons) {
         conditions.observedAll(prefix, reasons);

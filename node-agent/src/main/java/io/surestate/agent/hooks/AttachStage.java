@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +36,14 @@ public final class AttachStage implements TaskStage {
     private static final int RETRY_DOUBLINGS_MAX = 6;
 
     private final Attacher attacher;
+    private final AttachHealth health;
     private final Map<String, Attachment> attachments = new ConcurrentSkipListMap<>();
     private List<String> toRetain = List.of();
     private long nowMillis;
 
-    public AttachStage(Attacher attacher) {
+    /** @param conditions gets each change of a node condition, with an empty reason if it has ended */
+    public AttachStage(Attacher attacher, BiConsumer<String, String> conditions) {
+        this.health = new AttachHealth(conditions);
         this.attacher = attacher;
     }
 
@@ -78,6 +82,7 @@ public final class AttachStage implements TaskStage {
     @Override
     public void poll(long now) {
         nowMillis = now;
+        health.poll(problem(), now);
         for (Attachment attachment : attachments.values()) {
             if (attachment.retained && !mayRetain(attachment) && detach(attachment)) {
                 remove(attachment);
@@ -109,9 +114,11 @@ public final class AttachStage implements TaskStage {
         String error = Futures.resultNow(attachment.attach).failure();
         attachment.reusable = error.isEmpty();
         if (error.isEmpty()) {
+            health.attachPassed(nowMillis);
             return Preparation.READY;
         }
         LOG.warn("Attach for allocation {} failed: {}", attachment.id(), error);
+        health.attachFailed(error, nowMillis);
         return new Preparation.Failed(error);
     }
 
@@ -207,8 +214,8 @@ public final class AttachStage implements TaskStage {
         attacher.forget(detached.task);
     }
 
-    /** The detaches that fail, as the reason of a node condition; empty = none. Any thread. */
-    public String problem() {
+    /** Describes the detaches that fail, or returns an empty text. */
+    String problem() {
         List<Attachment> failing = attachments.values().stream()
                 .filter(attachment -> !attachment.detachError.isEmpty())
                 .toList();

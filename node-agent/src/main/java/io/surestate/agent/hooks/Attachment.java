@@ -27,7 +27,7 @@ final class Attachment {
     boolean retained;
 
     boolean detached;
-    volatile String detachError = "";
+    String detachError = "";
     int detachFailures;
     long retryMillis;
 

@@ -27,7 +27,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -42,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real scripts, whose fabric is a directory, around simulated tasks. Hooks run only when the test lets them. */
 class AttachStageTest {
     private final Queue<Runnable> work = new ArrayDeque<>();
+    private final Map<String, String> conditions = new HashMap<>();
     private final List<DesiredTask> launches = new ArrayList<>();
     private final SimulatedDriver tasks = new SimulatedDriver(task -> {
         launches.add(task);
@@ -83,11 +86,14 @@ class AttachStageTest {
                 """.formatted(dir));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Hook hook = new Hook(script, Duration.ofMinutes(2));
-        stage = new AttachStage(new PoolScripts(
-                new HookHost("n", "boot", dir.resolve("journal"), work::add),
-                Optional.of(new PoolScripts.Hooks(hook, hook)).filter(any -> configured),
-                new JobFacts(
-                        NodeSpec::getDefaultInstance, new AccountLookups<>(task -> Optional.empty(), Runnable::run))));
+        stage = new AttachStage(
+                new PoolScripts(
+                        new HookHost("n", "boot", dir.resolve("journal"), work::add),
+                        Optional.of(new PoolScripts.Hooks(hook, hook)).filter(any -> configured),
+                        new JobFacts(
+                                NodeSpec::getDefaultInstance,
+                                new AccountLookups<>(task -> Optional.empty(), Runnable::run))),
+                conditions::put);
         runner = new TaskRunner(tasks, List.of(stage));
         runner.recover();
     }
@@ -193,6 +199,7 @@ class AttachStageTest {
 
         assertThat(report().getState()).isEqualTo(TaskState.TASK_STATE_FAILED);
         assertThat(report().getReason()).startsWith("cannot be started: " + reason);
+        assertThat(conditions.get("attach")).startsWith(reason);
         assertThat(lines("calls")).containsExactly("attach-a-1-memory", "detach-a-1-memory");
         assertThat(launches).isEmpty();
     }
@@ -217,7 +224,7 @@ class AttachStageTest {
         steps(30);
         runner.forget("a-1");
         assertThat(report().getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
-        assertThat(stage.problem()).isEqualTo("allocation a-1, pool nvme: exit code 1: busy");
+        assertThat(conditions).isEqualTo(Map.of("detach", "allocation a-1, pool nvme: exit code 1: busy"));
         for (int calls : List.of(5, 5, 6)) {
             now += 1_000;
             steps(5);

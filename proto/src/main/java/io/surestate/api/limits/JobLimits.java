@@ -71,6 +71,9 @@ public interface JobLimits {
     /** A gang that could restart on its suspect nodes waits only until the scheduler has looked for free ones. */
     long SUSPECT_WAIT_MILLIS = 3_000;
 
+    /** A running slice of an elastic gang waits this long for a lost task to be replaced in its domain. */
+    long BROKEN_SLICE_WAIT_MILLIS = 10_000;
+
     /** The longest backoff through which a gang keeps its allocations. */
     long IN_PLACE_BACKOFF_MILLIS_MAX = 10_000;
 

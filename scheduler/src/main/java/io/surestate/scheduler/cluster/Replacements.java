@@ -10,6 +10,7 @@ import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
@@ -23,20 +24,22 @@ import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.PendingJob;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Places the missing tasks of gangs that restart in place. They come before the queue, since their other nodes are idle meanwhile,
- * and yield only to the backfill reservation of a job with a higher priority. Not thread-safe.
+ * Places the missing tasks of gangs that restart in place. They come before the queue, since their other nodes are idle
+ * meanwhile, and yield only to the backfill reservation of a job with a higher priority. If a task's domain has no room
+ * for it, the tasks that must share that domain move with it. Not thread-safe.
  */
 final class Replacements {
     private final UsageTracker tracker;
@@ -91,23 +94,62 @@ final class Replacements {
 
     private Optional<GangPlacement> place(Job job, NodeScope scope, NodeSignals signals) {
         ClusterState state = tracker.state();
-        List<Allocation> kept = new ArrayList<>();
-        List<Allocation> suspect = new ArrayList<>();
-        state.nominatedFor(job.getUid()).forEach(one -> (InPlaceRestart.isSuspect(job, one) ? suspect : kept).add(one));
-        TenantUsage usage = tracker.usage().overlay();
-        QuotaAccounts accounts = tracker.rules().accounts(job);
-        usage.add(accounts, tracker.held(suspect), -1, 0);
-        PendingGang gang = gang(job, kept);
-        QuotaPlacer placer = new QuotaPlacer(scheduler, tracker);
-        scheduler.show(PlacementViews.of(state, signals, Reserved.NOTHING));
+        List<Allocation> nominated = List.copyOf(state.nominatedFor(job.getUid()));
+        List<Allocation> suspect = nominated.stream()
+                .filter(one -> InPlaceRestart.isSuspect(job, one))
+                .toList();
+        List<Allocation> kept = without(nominated, suspect);
         Optional<GangPlacement> placed =
-                placer.place(gang, accounts, usage, scope).placement();
-        if (placed.isPresent() || suspect.isEmpty()) {
+                placeIn(PlacementViews.of(state, signals, Reserved.NOTHING), job, kept, suspect, scope);
+        if (placed.isEmpty() && !suspect.isEmpty()) {
+            // Its suspect nominations may hold the last of a budget, a fabric pool or a licence.
+            placed = placeIn(viewWithout(suspect), job, kept, suspect, scope);
+        }
+        if (state.meta().getFeatureLevel() < FeatureLevels.MOVED_SLICES) {
             return placed;
         }
-        // Its suspect nominations may hold the last of a budget, a fabric pool or a licence.
-        scheduler.show(new FutureViews(state, List.of(), true).after(suspect));
-        return placer.place(gang, accounts, usage, scope).placement();
+        List<Allocation> held = Stream.concat(kept.stream(), state.sparesOf(job.getUid()).stream())
+                .toList();
+        for (List<Allocation> moving : new MissingTasks(job.getSpec(), kept, placed).moves(held)) {
+            Optional<GangPlacement> moved = move(
+                    job,
+                    without(kept, moving),
+                    Stream.concat(moving.stream(), suspect.stream()).toList(),
+                    scope);
+            if (moved.isPresent()) {
+                return moved;
+            }
+        }
+        return placed;
+    }
+
+    /** Gives up allocations only for a placement that completes the gang. */
+    private Optional<GangPlacement> move(Job job, List<Allocation> kept, List<Allocation> givenUp, NodeScope scope) {
+        return placeIn(viewWithout(givenUp), job, kept, givenUp, scope)
+                .filter(gang -> new MissingTasks(job.getSpec(), kept, Optional.of(gang)).isEmpty())
+                .map(gang -> gang.toBuilder()
+                        .addAllEvictions(JobFacts.evictions(givenUp, ""))
+                        .build());
+    }
+
+    private Optional<GangPlacement> placeIn(
+            PlacementView view, Job job, List<Allocation> kept, List<Allocation> givenUp, NodeScope scope) {
+        TenantUsage usage = tracker.usage().overlay();
+        QuotaAccounts accounts = tracker.rules().accounts(job);
+        usage.add(accounts, tracker.held(givenUp), -1, 0);
+        scheduler.show(view);
+        return new QuotaPlacer(scheduler, tracker)
+                .place(gang(job, kept), accounts, usage, scope)
+                .placement();
+    }
+
+    private PlacementView viewWithout(List<Allocation> givenUp) {
+        return new FutureViews(tracker.state(), List.of(), true).after(givenUp);
+    }
+
+    private static List<Allocation> without(List<Allocation> all, List<Allocation> some) {
+        Set<String> ids = some.stream().map(Allocation::getId).collect(Collectors.toCollection(TreeSet::new));
+        return all.stream().filter(one -> !ids.contains(one.getId())).toList();
     }
 
     /** Describes the gang at its minimum size. Further tasks and spares join once it runs. */

@@ -36,7 +36,7 @@ public final class GrowthSearch {
     public List<TaskPlacement> place(GrowthRequest request, NodeSet allowed) {
         NodeFiller nodes = new NodeFiller(parts, request.shape(), request.topology());
         request.joined().values().forEach(nodes::count);
-        NodeSet scope = bound(request, nodes.candidates(allowed));
+        NodeSet scope = bound(request, nodes, nodes.candidates(allowed));
         DomainFiller domains = new DomainFiller(parts, nodes);
         List<TaskPlacement> tasks = new ArrayList<>();
         if (request.topology().getSliceTasks() > 0) {
@@ -51,16 +51,39 @@ public final class GrowthSearch {
     }
 
     /** Returns the nodes that the topology constraints of group and gang allow, given where the gang runs. */
-    private NodeSet bound(GrowthRequest request, NodeSet allowed) {
+    private NodeSet bound(GrowthRequest request, NodeFiller group, NodeSet allowed) {
         NodeSet ofGang = bound(allowed, request.gangTopology(), request.gangNodes());
         NodeSet ofGroup = nodes(request.joined().values().stream());
-        return bound(ofGang, request.topology(), ofGroup.size() == 0 ? request.gangNodes() : ofGroup);
+        if (ofGroup.size() > 0) {
+            return bound(ofGang, request.topology(), ofGroup);
+        }
+        // A group that has lost all its nodes chooses its domain anew.
+        List<String> levels = requiredLevels(request.topology());
+        if (levels.isEmpty()) {
+            return ofGang;
+        }
+        List<NodeSet> candidates = List.of(ofGang);
+        for (String level : levels) {
+            candidates = candidates.stream()
+                    .flatMap(nodes -> fabric.domains(level, nodes).stream())
+                    .map(FabricDomain::nodes)
+                    .toList();
+        }
+        return parts.chooser().holding(group, candidates, request.open().size(), request.gangNodes()).stream()
+                .findFirst()
+                .orElse(NodeSet.NONE);
+    }
+
+    private List<String> requiredLevels(Topology topology) {
+        return Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")
+                .filter(fabric::has)
+                .toList();
     }
 
     private NodeSet bound(NodeSet scope, Topology topology, NodeSet present) {
         NodeSet left = scope;
-        for (String level : List.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")) {
-            left = fabric.has(level) ? fabric.around(level, present).filter(left::contains) : left;
+        for (String level : requiredLevels(topology)) {
+            left = fabric.around(level, present).filter(left::contains);
         }
         return left;
     }

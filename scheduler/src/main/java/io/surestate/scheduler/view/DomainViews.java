@@ -1,12 +1,14 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.WaitReasons;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.Resources;
@@ -36,10 +38,14 @@ public final class DomainViews implements DomainOffers {
     /** This label stands for a fabric pool that a node needs and does not have. */
     private static final String NO_POOL = "fabricpool";
 
+    /** This label, with the name of a node after it, stands for a fabric pool that the node cannot attach or detach now. */
+    private static final String UNREACHABLE = "fabricpool-of ";
+
     private final ClusterState state;
     private final ToLongFunction<DomainAmount> available;
     private final UnaryOperator<NodeEntry> expected;
     private final Predicate<NodeEntry> unpowered;
+    private final boolean heedsConditions;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Map<String, List<DomainAmount>> byNode = new LinkedHashMap<>();
 
@@ -47,7 +53,9 @@ public final class DomainViews implements DomainOffers {
             ClusterState state,
             ToLongFunction<DomainAmount> available,
             UnaryOperator<NodeEntry> expected,
-            Predicate<NodeEntry> unpowered) {
+            Predicate<NodeEntry> unpowered,
+            boolean heedsConditions) {
+        this.heedsConditions = heedsConditions;
         this.state = state;
         this.available = available;
         this.expected = expected;
@@ -56,7 +64,7 @@ public final class DomainViews implements DomainOffers {
 
     public static Optional<DomainOffers> of(ClusterState state, ToLongFunction<DomainAmount> available) {
         return Optional.of(
-                new DomainViews(state, available, new ExpectedNodes(state)::next, entry -> !entry.registered()));
+                new DomainViews(state, available, new ExpectedNodes(state)::next, entry -> !entry.registered(), true));
     }
 
     /**
@@ -69,7 +77,7 @@ public final class DomainViews implements DomainOffers {
             ToLongFunction<DomainAmount> available,
             ExpectedNodes expected,
             Predicate<NodeEntry> unpowered) {
-        return new DomainViews(state, available, expected::next, unpowered);
+        return new DomainViews(state, available, expected::next, unpowered, true);
     }
 
     /**
@@ -94,7 +102,8 @@ public final class DomainViews implements DomainOffers {
                 state,
                 amount -> amount.isBudget() ? Long.MAX_VALUE : amount.total(),
                 expected::declared,
-                entry -> false));
+                entry -> false,
+                false));
     }
 
     /**
@@ -155,6 +164,11 @@ public final class DomainViews implements DomainOffers {
         if (!DomainTable.grant(amountsOf(name), node, request, granted)) {
             return Collections.singletonMap(NO_POOL, 1L);
         }
+        if (granted.getPooledCount() > 0
+                && heedsConditions
+                && attachCondition(name).isPresent()) {
+            return Collections.singletonMap(UNREACHABLE + name, 1L);
+        }
         Allocation allocation = granted.build();
         Map<String, Long> needs = new TreeMap<>();
         amountsOf(name).forEach(amount -> needs.put(amount.label(), amount.need(node, allocation)));
@@ -180,6 +194,13 @@ public final class DomainViews implements DomainOffers {
                 .anyMatch(amount -> amount.need(node(name), Allocation.getDefaultInstance()) >= DomainAmount.UNKNOWN);
     }
 
+    /** A node that is switched off will boot without its conditions. */
+    private Optional<NodeCondition> attachCondition(String name) {
+        return state.node(name)
+                .filter(NodeEntry::ready)
+                .flatMap(entry -> AttachConditions.of(entry.node().getStatus()));
+    }
+
     private Node node(String name) {
         return nodes.computeIfAbsent(
                 name,
@@ -196,6 +217,7 @@ public final class DomainViews implements DomainOffers {
     @Override
     public boolean concerns(String label, String node) {
         return label.equals(NO_POOL)
+                || label.equals(UNREACHABLE + node)
                 || amountsOf(node).stream().anyMatch(amount -> amount.label().equals(label));
     }
 
@@ -211,6 +233,12 @@ public final class DomainViews implements DomainOffers {
 
     @Override
     public String shortage(String label, long needed, long left) {
+        if (label.startsWith(UNREACHABLE)) {
+            String node = label.substring(UNREACHABLE.length());
+            NodeCondition condition = attachCondition(node).orElseThrow();
+            return "pooled memory or storage: node " + node + " would fit, but has the condition " + condition.getName()
+                    + " (" + condition.getReason() + ")";
+        }
         Optional<DomainAmount> known = state.domains().get(label);
         if (known.isEmpty()) {
             return "pooled memory or storage: a node that fits is in no fabric pool of that type, or has no attach hook";

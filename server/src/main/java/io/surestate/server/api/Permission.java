@@ -46,6 +46,7 @@ public enum Permission {
     SCHEDULERS("admin scheduler", "Schedulers/RenewLease Schedulers/PlaceGang"),
     OPERATE("admin operator", """
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode Nodes/LabelNode
+            Nodes/CordonNodes Nodes/UncordonNodes
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator
             Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits
             Secrets/ReencryptSecrets Regions/FenceRegion

@@ -1,17 +1,18 @@
 package io.surestate.slurm.control;
 
 import io.surestate.api.Names;
-import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.Node;
-import io.surestate.api.v1.NodesGrpc;
-import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.command.CliException;
+import io.surestate.command.cluster.CordonChange;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,25 +48,18 @@ public record NodeControl(Connection connection) {
             throw CliException.usage("Reason: missing (expected: a reason with State=DRAIN)");
         }
         try (Session session = connection.open()) {
-            for (Node node : find(session, settings.getOrDefault("node", ""))) {
-                if (drain) {
-                    session.call(
-                            NodesGrpc.getCordonNodeMethod(),
-                            CordonNodeRequest.newBuilder()
-                                    .setHeader(session.header(""))
-                                    .setName(node.getName())
-                                    .setReason(reason)
-                                    .build());
-                } else {
-                    session.call(
-                            NodesGrpc.getUncordonNodeMethod(),
-                            UncordonNodeRequest.newBuilder()
-                                    .setHeader(session.header(""))
-                                    .setName(node.getName())
-                                    .setDrain(node.getStatus().getCordon().getDrain())
-                                    .build());
-                }
+            List<Node> nodes = find(session, settings.getOrDefault("node", ""));
+            Map<CordonChange, List<String>> changes = new LinkedHashMap<>();
+            for (Node node : nodes) {
+                CordonChange change = drain
+                        ? CordonChange.cordon(reason)
+                        : CordonChange.open(node.getStatus().getCordon().getDrain());
+                changes.computeIfAbsent(change, first -> new ArrayList<>()).add(node.getName());
             }
+            // Drains end first, or their jobs would move to the nodes that open beside them.
+            changes.entrySet().stream()
+                    .sorted(Comparator.comparing(change -> !change.getKey().drain()))
+                    .forEach(change -> change.getKey().apply(session, change.getValue(), "", Optional.empty()));
         }
     }
 

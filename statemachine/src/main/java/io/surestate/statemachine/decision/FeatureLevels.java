@@ -236,6 +236,15 @@ public final class FeatureLevels {
     /** An elastic gang can shrink by domains and gives up broken slices, and a task takes the nearest spare. */
     public static final int SHRINK_BY_DOMAIN = 12;
 
+    /** One command cordons, drains or opens several nodes. */
+    public static final int BULK_CORDONS = 12;
+
+    /** A gang that restarts in place can give up the rest of a broken slice or group, and keep the others. */
+    public static final int MOVED_SLICES = 12;
+
+    /** A node that cannot attach or detach gets no further amount of a fabric pool. */
+    public static final int ATTACH_CONDITIONS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

@@ -32,7 +32,7 @@ public final class BrokenSlices {
                 && group.getTopology().getSliceTasks() > 1
                 && entry.job().getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)
                 && tasks(entry, group, GroupSize.slice(group, gone.getIndex())).anyMatch(ElasticMembership::stays)) {
-            edit.status().setSliceWaitUntilMillis(txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX);
+            edit.status().setSliceWaitUntilMillis(txn.timeMillis() + JobLimits.BROKEN_SLICE_WAIT_MILLIS);
         }
     }
 

@@ -17,7 +17,9 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -140,8 +142,12 @@ public final class InPlaceRestart {
         int missing = 0;
         boolean replaceable = true;
         for (TaskGroup group : entry.job().getSpec().getGroupsList()) {
-            missing += complete(txn, entry, group);
-            replaceable &= !hasBrokenSlice(txn, uid, group);
+            int lacks = complete(txn, entry, group);
+            while (txn.hasLevel(FeatureLevels.MOVED_SLICES) && releaseBrokenSlices(txn, entry, group)) {
+                lacks = complete(txn, entry, group);
+            }
+            missing += lacks;
+            replaceable &= brokenSlices(txn, uid, group).isEmpty();
         }
         if (txn.state().nominatedFor(uid).isEmpty()
                 || !replaceable
@@ -152,15 +158,31 @@ public final class InPlaceRestart {
         }
     }
 
-    /** An elastic group runs whole slices only, and their number does not tell which tasks it needs. */
-    private static boolean hasBrokenSlice(StateTransaction txn, String uid, TaskGroup group) {
+    /** Returns the nominations of each incomplete slice of an elastic group. It runs whole slices only, and needs no particular one. */
+    private static List<List<Allocation>> brokenSlices(StateTransaction txn, String uid, TaskGroup group) {
         int size = group.getTopology().getSliceTasks();
         if (size == 0 || !GroupSize.elastic(group)) {
-            return false;
+            return List.of();
         }
-        Map<Integer, Integer> bySlice = new TreeMap<>();
-        nominations(txn, uid, group).keySet().forEach(index -> bySlice.merge(index / size, 1, Integer::sum));
-        return bySlice.values().stream().anyMatch(tasks -> tasks < size);
+        Map<Integer, List<Allocation>> bySlice = new TreeMap<>();
+        nominations(txn, uid, group)
+                .forEach((index, one) -> bySlice.computeIfAbsent(index / size, first -> new ArrayList<>())
+                        .add(one));
+        return bySlice.values().stream().filter(slice -> slice.size() < size).toList();
+    }
+
+    /** Releases those slices with their spares, so that each can be placed again in any domain. Returns whether there were any. */
+    private static boolean releaseBrokenSlices(StateTransaction txn, JobEntry entry, TaskGroup group) {
+        List<List<Allocation>> broken = brokenSlices(txn, entry.job().getUid(), group);
+        for (List<Allocation> slice : broken) {
+            slice.forEach(one -> txn.release(one, "its slice has lost a task"));
+            SpareFailover.releaseOfSlice(
+                    txn,
+                    entry,
+                    entry.task(group.getName(), slice.get(0).getTask().getIndex())
+                            .orElseThrow());
+        }
+        return !broken.isEmpty();
     }
 
     /** Fills the group's minimum from its spares, and returns how many tasks it still lacks. */

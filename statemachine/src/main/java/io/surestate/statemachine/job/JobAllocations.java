@@ -5,6 +5,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.Ranges;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.Words;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
@@ -28,10 +29,15 @@ import java.util.TreeSet;
 public final class JobAllocations {
     private JobAllocations() {}
 
-    /** Whether the task of a nomination or a spare could use its devices on the node. */
+    /** Whether the task of a nomination or a spare could use its devices and pooled amounts on the node. */
     public static boolean hasReadyDevices(StateTransaction txn, NodeEntry node, Allocation allocation) {
         NodeStatus status = node.node().getStatus();
         int level = txn.state().meta().getFeatureLevel();
+        if (level >= FeatureLevels.ATTACH_CONDITIONS
+                && allocation.getPooledCount() > 0
+                && AttachConditions.of(status).isPresent()) {
+            return false;
+        }
         return status.getConditionsCount() == 0
                 || txn.state()
                         .job(allocation.getTask().getJobUid())

@@ -6,6 +6,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.NodePools;
 import io.surestate.api.Words;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
@@ -43,6 +44,7 @@ final class ClaimCheck {
     private final boolean grantsAllDevices;
     private final boolean checksAttestation;
     private final boolean checksPools;
+    private final boolean checksAttachConditions;
     private final boolean checksExpansionMemory;
     private final boolean checksCapabilities;
     private final Predicate<DeviceCondition> heededConditions;
@@ -53,6 +55,7 @@ final class ClaimCheck {
         this.accelerators = txn.state().accelerators();
         this.grantsAllDevices = txn.hasLevel(FeatureLevels.ALL_DEVICES);
         this.checksAttestation = txn.hasLevel(FeatureLevels.ATTESTATION);
+        this.checksAttachConditions = txn.hasLevel(FeatureLevels.ATTACH_CONDITIONS);
         this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
         this.checksExpansionMemory = txn.hasLevel(FeatureLevels.EXPANSION_MEMORY);
         this.checksCapabilities = txn.hasLevel(FeatureLevels.DEVICE_CAPABILITIES);
@@ -84,6 +87,7 @@ final class ClaimCheck {
                         || conflicts.rejectClaim(placement, "node", placement.getNode(), "one of the job's class"))
                 && attested(placement, group, node)
                 && devicesReady(placement, group, node)
+                && (!checksAttachConditions || canAttach(placement, group, node))
                 && check(placement, request, node, grantsAllDevices && group.getAllDevices());
     }
 
@@ -102,13 +106,22 @@ final class ClaimCheck {
     }
 
     private boolean devicesReady(Placement placement, TaskGroup group, NodeEntry node) {
-        Optional<NodeCondition> blocking = DeviceCondition.blocking(node.node().getStatus(), group, heededConditions);
+        return passes(
+                placement, DeviceCondition.blocking(node.node().getStatus(), group, heededConditions), "its devices");
+    }
+
+    private boolean canAttach(Placement placement, TaskGroup group, NodeEntry node) {
+        return passes(
+                placement, AttachConditions.blocking(node.node().getStatus(), group.getResources()), "a fabric pool");
+    }
+
+    private boolean passes(Placement placement, Optional<NodeCondition> blocking, String needed) {
         blocking.ifPresent(condition -> conflicts.add(
                 ConflictKind.CONFLICT_KIND_NODE,
                 placement.getNode(),
                 "condition",
                 condition.getName(),
-                "none under which the task cannot use its devices"));
+                "none under which the task cannot use " + needed));
         return blocking.isEmpty();
     }
 

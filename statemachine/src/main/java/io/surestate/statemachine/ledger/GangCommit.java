@@ -4,9 +4,11 @@ import io.surestate.api.Names;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationRef;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CommittedGang;
 import io.surestate.api.v1.ConflictKind;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.HeldGang;
 import io.surestate.api.v1.JobPhase;
@@ -19,6 +21,7 @@ import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.job.JobAllocations;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -102,7 +105,11 @@ final class GangCommit {
         boolean moves = !gang.getMove().isEmpty();
         Evictor evictor = new Evictor(txn, conflicts, commitContext);
         if (!moves) {
-            gang.getEvictionsList().forEach(evictor::evict);
+            gang.getEvictionsList()
+                    .forEach(eviction -> givenUp(eviction)
+                            .ifPresentOrElse(
+                                    own -> txn.release(own, "its task moves to another domain"),
+                                    () -> evictor.evict(eviction)));
         }
         int first = txn.nextOrdinal();
         if (moves) {
@@ -127,6 +134,17 @@ final class GangCommit {
                 .setState(gang.getPlacementsCount() == 0 ? AllocationState.ALLOCATION_STATE_UNSPECIFIED : state)
                 .build();
         return new Result(Optional.of(done), List.of());
+    }
+
+    /** Returns the nomination or spare, if a gang that restarts in place evicts one of its own. It keeps its others then. */
+    private Optional<Allocation> givenUp(Eviction eviction) {
+        AllocationRef ref = eviction.getAllocation();
+        return txn.state()
+                .allocation(ref.getNode(), ref.getId())
+                .filter(own -> txn.hasLevel(FeatureLevels.MOVED_SLICES) && replaces(txn, gang, commitContext))
+                .filter(own -> own.getEpoch() == ref.getEpoch()
+                        && own.getTask().getJobUid().equals(gang.getJobUid()))
+                .filter(own -> Nominations.isNomination(own) || AllocationStates.isSpare(own));
     }
 
     private void place() {

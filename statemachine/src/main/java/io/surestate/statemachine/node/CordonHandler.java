@@ -1,16 +1,19 @@
 package io.surestate.statemachine.node;
 
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
-import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.PoolPhase;
+import io.surestate.log.v1.ChangeCordons;
+import io.surestate.log.v1.ChangedCordons;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
@@ -24,6 +27,33 @@ import java.util.Optional;
  * cordon. Opening a node also forgets its failed starts, prologs, epilogs and repairs; a failing check keeps it cordoned. Idempotent.
  */
 public final class CordonHandler {
+
+    /** Changes each node that accepts it. Nominations and the scheduler see only the result for all of them. */
+    public Outcome change(StateTransaction txn, Caller caller, ChangeCordons command) {
+        if (!txn.hasLevel(FeatureLevels.BULK_CORDONS)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.BULK_CORDONS);
+        }
+        ChangedCordons.Builder result = ChangedCordons.newBuilder();
+        for (String node : command.getNodesList()) {
+            Outcome outcome = command.hasCordon()
+                    ? cordon(
+                            txn,
+                            caller,
+                            command.getCordon().toBuilder().setNode(node).build())
+                    : uncordon(
+                            txn, command.getUncordon().toBuilder().setNode(node).build());
+            if (outcome.hasRejected()) {
+                result.setRefused(result.getRefused() + 1)
+                        .setFirstRefusal(result.hasFirstRefusal() ? result.getFirstRefusal() : outcome.getRejected());
+            } else {
+                result.setAccepted(result.getAccepted() + 1);
+            }
+        }
+        return result.getAccepted() == 0 && result.hasFirstRefusal()
+                ? Outcome.newBuilder().setRejected(result.getFirstRefusal()).build()
+                : Outcome.newBuilder().setChangedCordons(result).build();
+    }
+
     public Outcome cordon(StateTransaction txn, Caller caller, CordonNode command) {
         long after = command.getDeadlineAfterMillis();
         if (after != 0 && (!command.getDrain() || after < 0 || after > NodeLimits.DRAIN_DEADLINE_MILLIS_MAX)) {
@@ -100,8 +130,7 @@ public final class CordonHandler {
                     Outcomes.rejected(ErrorCode.ERROR_CODE_NOT_FOUND, "node", name, "a node that registered"));
         }
         Node node = entry.get().node();
-        if (node.getStatus().getState() == NodeState.NODE_STATE_PLANNED
-                && !node.getStatus().hasPoolMember()) {
+        if (!DomainNames.takesCordon(node)) {
             return Optional.of(Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "state of node " + name,

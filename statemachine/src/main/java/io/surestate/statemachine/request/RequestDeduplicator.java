@@ -71,8 +71,14 @@ public final class RequestDeduplicator {
     /** Requests that free resources are idempotent and never refused at the outcome limit. */
     private static boolean frees(Envelope envelope) {
         return switch (envelope.getCommandCase()) {
-            case CANCEL_JOB, RELEASE_HOLD, RELEASE_ALLOCATIONS, FENCE_NODE, CORDON_NODE, UNCORDON_NODE, REVOKE_TOKEN ->
-                true;
+            case CANCEL_JOB,
+                    RELEASE_HOLD,
+                    RELEASE_ALLOCATIONS,
+                    FENCE_NODE,
+                    CORDON_NODE,
+                    UNCORDON_NODE,
+                    CHANGE_CORDONS,
+                    REVOKE_TOKEN -> true;
             case CHANGE_JOBS ->
                 envelope.getChangeJobs().getChangesList().stream()
                         .noneMatch(change -> change.hasUpdate() || change.hasAmend());

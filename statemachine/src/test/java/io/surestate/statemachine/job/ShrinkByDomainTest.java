@@ -119,7 +119,7 @@ class ShrinkByDomainTest {
         slicesOf(2);
         start(level, racks);
         lost.chars().forEach(digit -> cluster.loseNode("n" + (char) digit));
-        reconcileAfter(JobLimits.REPLACEMENT_WAIT_MILLIS_MAX - 1);
+        reconcileAfter(JobLimits.BROKEN_SLICE_WAIT_MILLIS - 1);
         assertThat(members()).hasSize(6 - lost.length());
         reconcileAfter(1);
         assertThat(members()).isEqualTo(staying);

@@ -39,6 +39,7 @@ final class Words {
             case REPORTED -> "stale " + outcome.getReported().getStaleAllocationsList();
             case META -> "meta " + outcome.getMeta().getFrozenUntilMillis();
             case REQUEST -> "request " + of(outcome.getRequest());
+            case CHANGED_CORDONS -> "changed " + outcome.getChangedCordons().getAccepted();
             case CHANGED_JOBS -> "changed " + outcome.getChangedJobs().getResultsCount();
             case REFERENCE -> "reference";
             case RESULT_NOT_SET -> "nothing";

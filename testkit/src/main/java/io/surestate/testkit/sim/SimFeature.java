@@ -36,6 +36,6 @@ public enum SimFeature {
     CLASS_LIMITS,
     /** Some jobs forbid a second start, others roll back to earlier checkpoints, and the exits of tasks outlast a reboot. */
     RERUNS,
-    /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes, and shrink by domains. */
+    /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes, have slices in them, and shrink by them. Whole domains are drained. */
     FEW_DOMAINS
 }

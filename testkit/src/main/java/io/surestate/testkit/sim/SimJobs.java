@@ -90,6 +90,17 @@ final class SimJobs {
                 .build();
     }
 
+    /** Divides the first group into slices of two tasks, unless only the nodes of a pool may run it. */
+    static Job sliced(Job job) {
+        Job.Builder changed = job.toBuilder();
+        TaskGroup.Builder group = changed.getSpecBuilder().getGroupsBuilder(0);
+        if (group.getPoolsCount() == 0 && group.getCount() >= 2 && !group.getExclusive()) {
+            group.setCount(group.getCount() / 2 * 2).setMinCount(group.getMinCount() == 0 ? 0 : 2);
+            group.getTopologyBuilder().setSliceTasks(2).setSliceLevel("nvlink");
+        }
+        return changed.build();
+    }
+
     private static Resources.Builder resources(Random random, boolean device) {
         Resources.Builder resources = Resources.newBuilder()
                 .setCpuMillicores(250L * (1 + random.nextInt(6)))

@@ -196,7 +196,7 @@ final class SimNode {
                         world.results(),
                         power,
                         new SimHooks(),
-                        new AttachStage(attachments),
+                        new AttachStage(attachments, (condition, reason) -> {}),
                         new ReadinessStage(new SimProber(world))));
         if (world.settings().has(SimFeature.FABRIC_POOL)) {
             try {

@@ -2,6 +2,7 @@ package io.surestate.testkit.sim;
 
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.NodeState;
+import io.surestate.log.v1.ChangeCordons;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.FenceNode;
@@ -95,6 +96,10 @@ final class SimOperator {
         }
         NodeEntry entry = world.pick(List.copyOf(state.nodes()));
         String name = entry.node().getName();
+        if (world.settings().has(SimFeature.FEW_DOMAINS) && world.random().nextBoolean()) {
+            changeDomain(state, entry);
+            return;
+        }
         if (entry.cordoned() && world.random().nextInt(3) > 0) {
             uncordon(name, entry.draining());
             return;
@@ -111,6 +116,26 @@ final class SimOperator {
                                 .setDeadlineAfterMillis(
                                         deadline ? 1_000 + world.random().nextInt(DEADLINE_MILLIS_MAX) : 0)),
                 done -> world.events().count(drain ? "drained" : "cordoned"));
+    }
+
+    /** Drains or opens the node's whole domain. */
+    private void changeDomain(ClusterState state, NodeEntry member) {
+        ChangeCordons.Builder change = ChangeCordons.newBuilder();
+        state.nodes().stream()
+                .map(NodeEntry::node)
+                .filter(node -> node.getSpec()
+                        .getDomainsList()
+                        .equals(member.node().getSpec().getDomainsList()))
+                .forEach(node -> change.addNodes(node.getName()));
+        if (member.cordoned()) {
+            change.getUncordonBuilder().setDrain(member.draining());
+        } else {
+            change.getCordonBuilder().setReason("simulated").setDrain(true);
+        }
+        world.events().note("change-cordons " + change.getNodesList());
+        client.ask(
+                Envelope.newBuilder().setChangeCordons(change),
+                done -> world.events().count("domain-cordons"));
     }
 
     private void uncordon(String name, boolean drains) {

@@ -65,6 +65,9 @@ final class SimWorkload {
         job = world.budgets().varied(job);
         job = settings.has(SimFeature.RERUNS) ? SimReruns.varied(job, random) : job;
         job = settings.has(SimFeature.FEW_DOMAINS) ? SimJobs.waitingForDomain(job) : job;
+        job = settings.has(SimFeature.IMEX_CHANNELS) && sometimes(SimFeature.FEW_DOMAINS, 2)
+                ? SimJobs.sliced(job)
+                : job;
         return licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(job) : job;
     }
 

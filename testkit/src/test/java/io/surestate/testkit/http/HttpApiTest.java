@@ -48,6 +48,7 @@ class HttpApiTest {
         agents = ProcessCluster.of(cluster.layout);
         agents.addAgentConfig(
                 "n1", "drivers: {accounts: {alice: " + System.getProperty("user.name") + "}, isolateJobs: false}");
+        agents.addAgentConfig("n1", "domains: [{level: rack, name: r7}]");
         agents.startAgent("n1", "0", "1Gi");
         token = cluster.token("alice --tenant vision");
         alice = as(token);
@@ -322,5 +323,34 @@ class HttpApiTest {
         await().atMost(Http.PATIENCE).until(() -> reader.get(output).status() == 200);
         alice.post("/v1/jobs/silent:cancel", "{'reason': 'done'}").json(200);
         awaitValue(location, "/status/phase", "CANCELLED");
+    }
+
+    @Test
+    void aDomainStandsForItsNodes() {
+        assertThat(alice.post("/v1/nodes:drain", "{'nodes': ['rack=r7']}").problem(403))
+                .contains("role user");
+        assertThat(admin.post("/v1/nodes:drain", "{'nodes': ['rack=r8']}").problem(400))
+                .contains("rack=r7");
+        assertThat(admin.post("/v1/nodes:drain", "{'nodes': ['unknown']}").problem(404))
+                .contains("unknown");
+        JsonNode drained = admin.post("/v1/nodes:drain", "{'nodes': ['unknown', 'rack=r7'], 'reason': 'firmware'}")
+                .json(200);
+        assertThat(drained.at("/firstRefusal/message").asText()).contains("unknown");
+        awaitValue("/v1/nodes/n1", "/status/cordon/reason", "firmware");
+        assertThat(admin.post("/v1/nodes:undrain", "{'nodes': ['rack=r7']}")
+                        .json(200)
+                        .get("accepted")
+                        .asInt())
+                .isOne();
+
+        admin.post(
+                        "/v1/resources:apply",
+                        "{'resources': [{'reservation': {'name': 'coolant', 'nodes': ['rack=r7'], 'duration': '1h'}}]}")
+                .json(200);
+        assertThat(cluster.ssctl(cluster.bootstrapToken, "reservation list").out())
+                .contains("n1");
+        assertThat(cluster.ssctl(cluster.bootstrapToken, "reservation delete coolant")
+                        .out())
+                .contains("deleted");
     }
 }

@@ -116,4 +116,21 @@ class SwarmTest {
                         "job-priority",
                         "job-time-limit");
     }
+
+    @Test
+    @Tag("simulation")
+    void slicesRestartWhileDomainsAreDrained() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, 20)
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(
+                                SimFeature.FEW_DOMAINS,
+                                SimFeature.IMEX_CHANNELS,
+                                SimFeature.STALLS,
+                                SimFeature.ELASTIC_GANGS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen).contains("domain-cordons", "restart-awaits-replacement");
+    }
 }

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.usage;
 
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.task.TaskPaths;
@@ -241,6 +242,8 @@ public final class UsageTracker {
                 || !before.deviceConditions().equals(after.deviceConditions())
                 || !TaskPaths.hung(before.node().getStatus())
                         .equals(TaskPaths.hung(after.node().getStatus()))
+                || !AttachConditions.of(before.node().getStatus())
+                        .equals(AttachConditions.of(after.node().getStatus()))
                 || before.cordoned() != after.cordoned()
                 || !PoolMembers.member(before).equals(PoolMembers.member(after))
                 || !before.node()

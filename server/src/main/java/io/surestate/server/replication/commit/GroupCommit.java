@@ -204,6 +204,7 @@ public final class GroupCommit {
                     FENCE_NODE,
                     CORDON_NODE,
                     UNCORDON_NODE,
+                    CHANGE_CORDONS,
                     REVOKE_TOKEN,
                     DELETE_RESOURCES,
                     COMMAND_NOT_SET -> false;

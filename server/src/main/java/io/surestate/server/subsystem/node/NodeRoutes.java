@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node;
 
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
+import io.surestate.api.v1.CordonNodesRequest;
 import io.surestate.api.v1.FenceNodeResponse;
 import io.surestate.api.v1.LabelNodeResponse;
 import io.surestate.api.v1.Node;
@@ -11,6 +12,7 @@ import io.surestate.api.v1.NodesPage;
 import io.surestate.api.v1.TelemetryPage;
 import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.api.v1.UncordonNodeResponse;
+import io.surestate.api.v1.UncordonNodesRequest;
 import io.surestate.server.transport.rest.Representations;
 import io.surestate.server.transport.rest.Route;
 import java.util.List;
@@ -52,6 +54,32 @@ final class NodeRoutes {
                         .variant(
                                 "UndrainNode",
                                 UncordonNodeRequest.newBuilder().setDrain(true).build()),
+                new Route<>(
+                                "POST /v1/nodes:cordon",
+                                NodesGrpc.getCordonNodesMethod(),
+                                "Make several nodes or domains unschedulable")
+                        .takes(Route.Body.ARGUMENTS),
+                new Route<>(
+                                "POST /v1/nodes:uncordon",
+                                NodesGrpc.getUncordonNodesMethod(),
+                                "Undo the cordon of several nodes or domains")
+                        .takes(Route.Body.ARGUMENTS),
+                new Route<>(
+                                "POST /v1/nodes:drain",
+                                NodesGrpc.getCordonNodesMethod(),
+                                "Move jobs off several nodes or domains")
+                        .takes(Route.Body.ARGUMENTS)
+                        .variant(
+                                "DrainNodes",
+                                CordonNodesRequest.newBuilder().setDrain(true).build()),
+                new Route<>(
+                                "POST /v1/nodes:undrain",
+                                NodesGrpc.getUncordonNodesMethod(),
+                                "Undo the drain of several nodes or domains")
+                        .takes(Route.Body.ARGUMENTS)
+                        .variant(
+                                "UndrainNodes",
+                                UncordonNodesRequest.newBuilder().setDrain(true).build()),
                 new Route<>("POST /v1/nodes/{node}:fence", NodesGrpc.getFenceNodeMethod(), "Declare a node powered off")
                         .bind("node=name")
                         .takes(Route.Body.ARGUMENTS)

@@ -3,9 +3,10 @@ package io.surestate.server.subsystem.node;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
-import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
+import io.surestate.api.v1.CordonNodesRequest;
+import io.surestate.api.v1.CordonNodesResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.FenceNodeRequest;
 import io.surestate.api.v1.FenceNodeResponse;
@@ -32,12 +33,11 @@ import io.surestate.api.v1.RemoveNodeRequest;
 import io.surestate.api.v1.RemoveNodeResponse;
 import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.api.v1.UncordonNodeResponse;
-import io.surestate.log.v1.CordonNode;
+import io.surestate.api.v1.UncordonNodesRequest;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.FenceNode;
 import io.surestate.log.v1.PlanNode;
 import io.surestate.log.v1.RemoveNode;
-import io.surestate.log.v1.UncordonNode;
 import io.surestate.manifest.hardware.NodeRules;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
@@ -71,6 +71,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     private static final int WHOLE_DEVICE_MILLI = 1000;
 
     private final Mutations mutations;
+    private final CordonRequests cordons;
     private final TelemetryCache telemetry;
     private final RefusedAgents refusedAgents;
     private final LeaderCalls leader;
@@ -87,6 +88,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     public NodesService(
             Mutations mutations, AgentHub agents, Function<String, Optional<String>> whyNotMoved, ApiContext api) {
         this.mutations = mutations;
+        this.cordons = new CordonRequests(mutations);
         this.telemetry = agents.telemetry();
         this.refusedAgents = agents.refusedAgents();
         this.whyNotMoved = whyNotMoved;
@@ -129,60 +131,22 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     @Override
     public void cordonNode(CordonNodeRequest request, StreamObserver<CordonNodeResponse> caller) {
-        Replies.mutation(request, caller, () -> {
-            String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            Problems.require(Names.subdomainProblem("name", request.getName()));
-            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX / 2);
-            Problems.range("expectedEpoch", request.getExpectedEpoch(), 0, Long.MAX_VALUE);
-            long deadline = request.getDeadlineAfterMillis();
-            if (deadline != 0 && !request.getDrain()) {
-                throw Problems.invalid("deadline: " + deadline + " ms (expected: with a drain alone)");
-            }
-            if (deadline != 0) {
-                Problems.duration(
-                        "deadline",
-                        deadline,
-                        NodeLimits.DRAIN_DEADLINE_MILLIS_MIN,
-                        NodeLimits.DRAIN_DEADLINE_MILLIS_MAX);
-            }
-            return mutations.submit(new Mutations.Mutation<>(
-                    NodesGrpc.getCordonNodeMethod(),
-                    request,
-                    tenant,
-                    Envelope.newBuilder()
-                            .setCordonNode(CordonNode.newBuilder()
-                                    .setNode(request.getName())
-                                    .setReason(request.getReason())
-                                    .setDrain(request.getDrain())
-                                    .setDeadlineAfterMillis(deadline)
-                                    .setExpectedEpoch(request.getExpectedEpoch())),
-                    done -> CordonNodeResponse.newBuilder()
-                            .setNode(done.outcome().getNode())
-                            .setRevision(done.revision())
-                            .build()));
-        });
+        Replies.mutation(request, caller, () -> cordons.cordon(request));
     }
 
     @Override
     public void uncordonNode(UncordonNodeRequest request, StreamObserver<UncordonNodeResponse> caller) {
-        Replies.mutation(request, caller, () -> {
-            String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            Problems.require(Names.subdomainProblem("name", request.getName()));
-            Problems.range("expectedEpoch", request.getExpectedEpoch(), 0, Long.MAX_VALUE);
-            return mutations.submit(new Mutations.Mutation<>(
-                    NodesGrpc.getUncordonNodeMethod(),
-                    request,
-                    tenant,
-                    Envelope.newBuilder()
-                            .setUncordonNode(UncordonNode.newBuilder()
-                                    .setNode(request.getName())
-                                    .setDrain(request.getDrain())
-                                    .setExpectedEpoch(request.getExpectedEpoch())),
-                    done -> UncordonNodeResponse.newBuilder()
-                            .setNode(done.outcome().getNode())
-                            .setRevision(done.revision())
-                            .build()));
-        });
+        Replies.mutation(request, caller, () -> cordons.uncordon(request));
+    }
+
+    @Override
+    public void cordonNodes(CordonNodesRequest request, StreamObserver<CordonNodesResponse> caller) {
+        Replies.mutation(request, caller, () -> cordons.cordonAll(request));
+    }
+
+    @Override
+    public void uncordonNodes(UncordonNodesRequest request, StreamObserver<CordonNodesResponse> caller) {
+        Replies.mutation(request, caller, () -> cordons.uncordonAll(request));
     }
 
     @Override

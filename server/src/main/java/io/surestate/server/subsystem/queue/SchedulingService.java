@@ -47,6 +47,7 @@ import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
+import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.JobAdmission;
@@ -150,20 +151,29 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     @Override
     public void createReservation(CreateReservationRequest request, StreamObserver<CreateReservationResponse> caller) {
+        AdvanceReservation given = request.getReservation();
         Replies.mutation(
                 request,
                 caller,
-                () -> mutate(
-                        SchedulingGrpc.getCreateReservationMethod(),
-                        request,
-                        request.getHeader(),
-                        Envelope.newBuilder()
-                                .setCreateReservation(CreateReservation.newBuilder()
-                                        .setReservation(
-                                                Problems.admit(ResourceKinds.RESERVATION, request.getReservation()))),
-                        done -> CreateReservationResponse.newBuilder()
-                                .setRevision(done.revision())
-                                .build()));
+                () -> NamedNodes.hasDomain(given.getNodesList())
+                        ? reads.linearizable()
+                                .thenCompose(Callers.bound(
+                                        view -> reserve(request, new NamedNodes(view.state()).resolve(given))))
+                        : reserve(request, given));
+    }
+
+    private CompletableFuture<CreateReservationResponse> reserve(
+            CreateReservationRequest request, AdvanceReservation resolved) {
+        CreateReservation.Builder command =
+                CreateReservation.newBuilder().setReservation(Problems.admit(ResourceKinds.RESERVATION, resolved));
+        return mutate(
+                SchedulingGrpc.getCreateReservationMethod(),
+                request,
+                request.getHeader(),
+                Envelope.newBuilder().setCreateReservation(command),
+                done -> CreateReservationResponse.newBuilder()
+                        .setRevision(done.revision())
+                        .build());
     }
 
     @Override

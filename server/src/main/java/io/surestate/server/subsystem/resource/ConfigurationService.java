@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ConfigResource;
@@ -18,6 +19,7 @@ import io.surestate.api.v1.GetResourceRequest;
 import io.surestate.api.v1.GetResourceResponse;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListResourcesResponse;
+import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.log.v1.DeleteResources;
@@ -31,6 +33,7 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.api.request.Mutations;
+import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -40,6 +43,7 @@ import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Implements the Configuration gRPC service. Any server reads; changes go to the leader. */
 final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase {
@@ -57,16 +61,45 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     public void applyResources(ApplyResourcesRequest request, StreamObserver<ChangeResourcesResponse> caller) {
         Replies.mutation(request, caller, () -> {
             request.getResourcesList().forEach(ResourceAccess::requireApply);
-            List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(
-                    request.getResourcesList(), request.getHeader().getTenant()));
-            if (admitted.stream().noneMatch(ConfigResource::hasService)) {
-                return put(request, admitted);
-            }
-            return reads.linearizable()
-                    .thenCompose(Callers.bound(view -> put(
-                            request,
-                            ResourceAdmission.withStoredDefaults(view, request.getResourcesList(), admitted))));
+            return withDomainsResolved(request.getResourcesList(), resources -> apply(request, resources));
         });
+    }
+
+    /** Continues with the resources, in whose reservations each domain is replaced by its nodes. */
+    private <R> CompletableFuture<R> withDomainsResolved(
+            List<ConfigResource> given, Function<List<ConfigResource>, CompletableFuture<R>> next) {
+        if (given.stream()
+                .noneMatch(resource ->
+                        NamedNodes.hasDomain(resource.getReservation().getNodesList()))) {
+            return next.apply(given);
+        }
+        Problems.range(
+                "reservations",
+                given.stream().filter(ConfigResource::hasReservation).count(),
+                1,
+                SchedulingLimits.RESERVATIONS_MAX);
+        return reads.linearizable().thenCompose(Callers.bound(view -> {
+            NamedNodes nodes = new NamedNodes(view.state());
+            return next.apply(given.stream()
+                    .map(resource -> resource.hasReservation()
+                            ? resource.toBuilder()
+                                    .setReservation(nodes.resolve(resource.getReservation()))
+                                    .build()
+                            : resource)
+                    .toList());
+        }));
+    }
+
+    private CompletableFuture<ChangeResourcesResponse> apply(
+            ApplyResourcesRequest request, List<ConfigResource> resources) {
+        List<ConfigResource> admitted = admission.admit(
+                ResourceAccess.inTenant(resources, request.getHeader().getTenant()));
+        if (admitted.stream().noneMatch(ConfigResource::hasService)) {
+            return put(request, admitted);
+        }
+        return reads.linearizable()
+                .thenCompose(Callers.bound(
+                        view -> put(request, ResourceAdmission.withStoredDefaults(view, resources, admitted))));
     }
 
     private CompletableFuture<ChangeResourcesResponse> put(
@@ -179,15 +212,18 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                     || !request.getResourcesList().stream().allMatch(ConfigResource::hasService)) {
                 Authorizer.requireAllTenants("Configuration/DiffResources");
             }
-            List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(request.getResourcesList(), ""));
-            return reads.view(request.getRead()).thenApply(Callers.bound(view -> {
-                admission.refusal(view, admitted).ifPresent(refused -> {
-                    throw refused;
-                });
-                return ResourceDiffs.of(
-                        view, ResourceAdmission.withStoredDefaults(view, request.getResourcesList(), admitted));
-            }));
+            return withDomainsResolved(request.getResourcesList(), resources -> diff(request.getRead(), resources));
         });
+    }
+
+    private CompletableFuture<DiffResourcesResponse> diff(ReadOptions read, List<ConfigResource> resources) {
+        List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(resources, ""));
+        return reads.view(read).thenApply(Callers.bound(view -> {
+            admission.refusal(view, admitted).ifPresent(refused -> {
+                throw refused;
+            });
+            return ResourceDiffs.of(view, ResourceAdmission.withStoredDefaults(view, resources, admitted));
+        }));
     }
 
     @Override

@@ -17,11 +17,14 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Telemetry;
+import io.surestate.log.v1.ChangeCordons;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
@@ -291,5 +294,30 @@ class MigrationLoopTest {
         assertThat(status("moves").getPhase())
                 .as("it is not moved from node to node")
                 .isEqualTo(JobPhase.JOB_PHASE_RUNNING);
+    }
+
+    @Test
+    void aGangDoesNotMoveBetweenNodesThatAreDrainedOrOpenedTogether() {
+        propose(Envelope.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.BULK_CORDONS)));
+        join("n1", 4);
+        server.submit(LoneServer.job("train", 1, 2_000));
+        server.advance(200);
+        join("n2", 4);
+
+        propose(Envelope.newBuilder()
+                .setChangeCordons(ChangeCordons.newBuilder()
+                        .addAllNodes(List.of("n1", "unknown", "n2"))
+                        .setCordon(CordonNode.newBuilder().setDrain(true))));
+        server.advance(600);
+        assertThat(server.state().cordonedNodes()).hasSize(2);
+        propose(Envelope.newBuilder()
+                .setChangeCordons(ChangeCordons.newBuilder()
+                        .addAllNodes(List.of("n2", "n1"))
+                        .setUncordon(UncordonNode.newBuilder().setDrain(true))));
+        server.advance(600);
+
+        assertThat(server.state().cordonedNodes()).isEmpty();
+        assertThat(status("train").getMoves()).isZero();
     }
 }

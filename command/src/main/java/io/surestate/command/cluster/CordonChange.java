@@ -1,0 +1,156 @@
+package io.surestate.command.cluster;
+
+import io.surestate.api.Words;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.CordonNodeRequest;
+import io.surestate.api.v1.CordonNodeResponse;
+import io.surestate.api.v1.CordonNodesRequest;
+import io.surestate.api.v1.CordonNodesResponse;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ErrorDetail;
+import io.surestate.api.v1.GetNodeRequest;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.NodesGrpc;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.UncordonNodeRequest;
+import io.surestate.api.v1.UncordonNodeResponse;
+import io.surestate.api.v1.UncordonNodesRequest;
+import io.surestate.client.SurestateException;
+import io.surestate.command.CliException;
+import io.surestate.command.connect.Session;
+import java.util.List;
+import java.util.Optional;
+
+/** Cordons, drains or opens nodes, all in one commit. Below feature level 12 it sends a request for each node. */
+public record CordonChange(boolean closes, boolean drain, String reason, long deadlineMillis) {
+
+    public static CordonChange cordon(String reason) {
+        return new CordonChange(true, false, reason, 0);
+    }
+
+    public static CordonChange drain(String reason, long deadlineMillis) {
+        return new CordonChange(true, true, reason, deadlineMillis);
+    }
+
+    /** Returns the change that ends a drain, or else a cordon. */
+    public static CordonChange open(boolean drained) {
+        return new CordonChange(false, drained, "", 0);
+    }
+
+    /** Learns of each node that has accepted the change. */
+    public interface Listener {
+        void changed(String node, NodeStatus status, long revision);
+    }
+
+    /**
+     * Makes the change, and then throws if a node has refused it.
+     *
+     * @param requestId is generated if it is empty
+     */
+    public void apply(Session session, List<String> nodes, String requestId, Optional<Listener> listener) {
+        Optional<CordonNodesResponse> reply = nodes.size() > 1 ? together(session, nodes, requestId) : Optional.empty();
+        if (reply.isEmpty()) {
+            oneByOne(session, nodes, requestId, listener);
+            return;
+        }
+        listener.ifPresent(present -> report(session, nodes, reply.get(), present));
+        if (reply.get().hasFirstRefusal()) {
+            ErrorDetail first = reply.get().getFirstRefusal();
+            throw CliException.refused(first.getCode().name().replace("ERROR_CODE_", "") + ": " + first.getMessage()
+                    + "; " + Words.counted(reply.get().getRefused(), "node") + " refused the change, and "
+                    + reply.get().getAccepted() + " accepted it");
+        }
+    }
+
+    private Optional<CordonNodesResponse> together(Session session, List<String> nodes, String requestId) {
+        RequestHeader header = session.header(requestId);
+        try {
+            if (!closes) {
+                return Optional.of(session.call(
+                        NodesGrpc.getUncordonNodesMethod(),
+                        UncordonNodesRequest.newBuilder()
+                                .setHeader(header)
+                                .addAllNodes(nodes)
+                                .setDrain(drain)
+                                .build()));
+            }
+            return Optional.of(session.call(
+                    NodesGrpc.getCordonNodesMethod(),
+                    CordonNodesRequest.newBuilder()
+                            .setHeader(header)
+                            .addAllNodes(nodes)
+                            .setReason(reason)
+                            .setDrain(drain)
+                            .setDeadlineAfterMillis(deadlineMillis)
+                            .build()));
+        } catch (SurestateException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** The reply has only counts, so the nodes show which of them accepted the change. */
+    private void report(Session session, List<String> nodes, CordonNodesResponse reply, Listener listener) {
+        for (String node : nodes) {
+            status(session, node)
+                    .filter(status -> reply.getRefused() == 0
+                            || closes
+                                    == (status.hasCordon()
+                                            && !status.getCordon().getAutomatic()))
+                    .ifPresent(status -> listener.changed(node, status, reply.getRevision()));
+        }
+    }
+
+    private static Optional<NodeStatus> status(Session session, String node) {
+        try {
+            return Optional.of(session.call(
+                            NodesGrpc.getGetNodeMethod(),
+                            GetNodeRequest.newBuilder().setName(node).build())
+                    .getNode()
+                    .getStatus());
+        } catch (SurestateException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_NOT_FOUND) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** The first node uses the given request id, and the others append their index to it. */
+    private void oneByOne(Session session, List<String> nodes, String requestId, Optional<Listener> listener) {
+        String suffix = "." + (nodes.size() - 1);
+        if (nodes.size() > 1 && requestId.length() + suffix.length() > ApiLimits.REQUEST_ID_CHARS_MAX) {
+            throw CliException.usage("--request-id: " + requestId + " (expected: " + suffix.length()
+                    + " characters less, each node's number is added)");
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            String node = nodes.get(i);
+            RequestHeader header = session.header(requestId.isEmpty() || i == 0 ? requestId : requestId + "." + i);
+            if (closes) {
+                CordonNodeResponse reply = session.call(
+                        NodesGrpc.getCordonNodeMethod(),
+                        CordonNodeRequest.newBuilder()
+                                .setHeader(header)
+                                .setName(node)
+                                .setReason(reason)
+                                .setDrain(drain)
+                                .setDeadlineAfterMillis(deadlineMillis)
+                                .build());
+                listener.ifPresent(
+                        present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
+            } else {
+                UncordonNodeResponse reply = session.call(
+                        NodesGrpc.getUncordonNodeMethod(),
+                        UncordonNodeRequest.newBuilder()
+                                .setHeader(header)
+                                .setName(node)
+                                .setDrain(drain)
+                                .build());
+                listener.ifPresent(
+                        present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
+            }
+        }
+    }
+}

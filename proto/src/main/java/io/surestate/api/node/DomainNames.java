@@ -1,0 +1,92 @@
+package io.surestate.api.node;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the nodes of a topology domain by its name. That is {@code r7}, {@code rack=r7}, or as much of a path such as {@code
+ * hall=east/rack=r7} as tells the domain from all others. Immutable.
+ */
+public final class DomainNames {
+    private static final int SHOWN_MAX = 3;
+
+    private final Map<List<Domain>, List<Node>> members = new LinkedHashMap<>();
+    private final Map<String, Set<List<Domain>>> byName = new TreeMap<>();
+
+    public DomainNames(List<Node> nodes) {
+        for (Node node : nodes) {
+            List<Domain> path = node.getSpec().getDomainsList();
+            for (int depth = 1; depth <= path.size(); depth++) {
+                members.computeIfAbsent(path.subList(0, depth), first -> new ArrayList<>())
+                        .add(node);
+            }
+        }
+        for (List<Domain> path : members.keySet()) {
+            index(path.get(path.size() - 1).getName(), path);
+            for (int from = 0; from < path.size(); from++) {
+                index(text(path.subList(from, path.size())), path);
+            }
+        }
+    }
+
+    private void index(String name, List<Domain> path) {
+        byName.computeIfAbsent(name, first -> new LinkedHashSet<>()).add(path);
+    }
+
+    /** Returns whether a word in a list of nodes stands for a domain. No node's name has an equals sign. */
+    public static boolean isDomain(String word) {
+        return word.contains("=");
+    }
+
+    /** Says why this is not the name of exactly one domain. */
+    public Optional<String> problem(String field, String name) {
+        Set<List<Domain>> found = byName.getOrDefault(name, Set.of());
+        if (found.size() == 1) {
+            return Optional.empty();
+        }
+        if (members.isEmpty()) {
+            return Optional.of(Names.message(field, name, "a domain, but no node is in one"));
+        }
+        return Optional.of(Names.message(
+                field,
+                name,
+                found.isEmpty()
+                        ? "a domain that ssctl topology show lists, such as " + examples(members.keySet())
+                        : "one of the " + found.size() + " domains of that name, such as " + examples(found)));
+    }
+
+    /** Returns the nodes of the domain, or none if the name has a {@link #problem}. */
+    public List<Node> nodes(String name) {
+        Set<List<Domain>> found = byName.getOrDefault(name, Set.of());
+        return found.size() == 1
+                ? List.copyOf(members.getOrDefault(found.iterator().next(), List.of()))
+                : List.of();
+    }
+
+    /** Returns whether the node can be cordoned. The others are only described, and nothing is placed on them. */
+    public static boolean takesCordon(Node node) {
+        return node.getStatus().getState() != NodeState.NODE_STATE_PLANNED
+                || node.getStatus().hasPoolMember();
+    }
+
+    private static String examples(Set<List<Domain>> paths) {
+        return paths.stream().limit(SHOWN_MAX).map(DomainNames::text).collect(Collectors.joining(" or "));
+    }
+
+    private static String text(List<Domain> path) {
+        return path.stream()
+                .map(domain -> domain.getLevel() + "=" + domain.getName())
+                .collect(Collectors.joining("/"));
+    }
+}

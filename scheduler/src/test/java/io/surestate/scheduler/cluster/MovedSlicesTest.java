@@ -1,0 +1,126 @@
+package io.surestate.scheduler.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.Conservation;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A gang that restarts in place loses nodes in full racks. No time passes, so it never waits for a timeout. */
+class MovedSlicesTest extends RackFixture {
+
+    private List<String> start(String free, Job.Builder job) {
+        racks(free);
+        job.getSpecBuilder().getCheckpointBuilder().setIntervalMillis(TestCluster.MINUTE);
+        job.getSpecBuilder().getRetryBuilder().setMaxAttempts(9);
+        cluster.run(job);
+        return cluster.nodesOf("gang");
+    }
+
+    private void lose(String... nodes) {
+        Stream.of(nodes).forEach(node -> cluster.cluster.fence(node, "dead"));
+        cluster.cluster.stop(cluster.live("gang").getUid());
+    }
+
+    private String afterLosing(String... nodes) {
+        lose(nodes);
+        cluster.settle();
+        assertThat(Conservation.problems(cluster.state())).isEmpty();
+        return where("gang");
+    }
+
+    @Test
+    void aSliceMovesAheadOfTheQueueAtTheFullQuotaAndUnderANewLeader() {
+        cluster.tenant("t", tenant -> tenant.setMax(TestCluster.devices("gpu", 64)));
+        List<String> nodes = start("888", sliced(gang(16), 8));
+        lose("a3");
+        cluster.submit(sliced(TestCluster.job("u", "rival", 8, 4, 0), 8));
+        cluster = new TestCluster(VirtualCluster.of(cluster.state()));
+        assertThat(afterLosing()).isEqualTo("ccccccccbbbbbbbb");
+        assertThat(cluster.nodesOf("gang").subList(8, 16)).isEqualTo(nodes.subList(8, 16));
+    }
+
+    @Test
+    void onlyTheSliceWhoseRackIsFullMoves() {
+        List<String> nodes = start("450", sliced(gang(8), 4));
+        finish("c0", "c1", "c2", "c3");
+        assertThat(where("gang")).isEqualTo("aaaabbbb");
+        assertThat(afterLosing(nodes.get(0), nodes.get(7))).isEqualTo("ccccbbbb");
+        assertThat(cluster.nodesOf("gang").subList(4, 7)).isEqualTo(nodes.subList(4, 7));
+    }
+
+    @Test
+    void nothingIsGivenUpUntilTheGangWouldBeComplete() {
+        start("8887", sliced(gang(16), 8));
+        assertThat(afterLosing("a0", "b0")).isEmpty();
+        assertThat(cluster.state().nominatedFor(cluster.live("gang").getUid())).hasSize(14);
+        finish("d7");
+        assertThat(where("gang")).isEqualTo("ccccccccdddddddd");
+    }
+
+    @Test
+    void aSliceDoesNotMoveIntoAReservation() {
+        start("888", sliced(gang(16), 8));
+        cluster.reserve(
+                AdvanceReservation.newBuilder().setName("r").addNodes("c0").setDurationMillis(TestCluster.HOUR));
+        assertThat(afterLosing("a0")).isEmpty();
+    }
+
+    @Test
+    void aSliceGetsItsSparesInItsNewRack() {
+        Job.Builder job = sliced(gang(14), 7);
+        group(job).setSpares(1);
+        List<String> nodes = start("888", job);
+        assertThat(afterLosing(nodes.get(0), nodes.get(1))).isEqualTo("cccccccbbbbbbb");
+        assertThat(letters(cluster.state().sparesOf(cluster.live("gang").getUid()).stream()
+                        .map(Allocation::getNode)
+                        .sorted()))
+                .isEqualTo("bc");
+    }
+
+    @Test
+    void aGangThatRequiresOneRackMovesWhole() {
+        Job.Builder job = gang(8);
+        job.getSpecBuilder().getTopologyBuilder().setWithin("rack");
+        start("88", job);
+        assertThat(afterLosing("a5")).isEqualTo("bbbbbbbb");
+    }
+
+    @Test
+    void aGroupThatRequiresOneRackMovesWithoutTheOtherGroup() {
+        Job.Builder job = gang(8);
+        group(job).getTopologyBuilder().setPack("rack").setRequired(true);
+        job.getSpecBuilder().addGroups(group(job).clone().setName("h"));
+        List<String> nodes = start("8848", job);
+        assertThat(afterLosing(nodes.get(0))).startsWith("dddddddd");
+        assertThat(cluster.nodesOf("gang").subList(8, 16)).isEqualTo(nodes.subList(8, 16));
+    }
+
+    @Test
+    void anElasticGangAtItsMinimumKeepsItsWholeSlices() {
+        Job.Builder job = sliced(gang(24), 8);
+        group(job).setMinCount(16).setTargetCount(16);
+        List<String> nodes = start("888", job);
+        cluster.submit(sliced(TestCluster.job("u", "rival", 8, 4, 0), 8));
+        assertThat(afterLosing("a3")).isEqualTo("ccccccccbbbbbbbb");
+        assertThat(cluster.nodesOf("gang").subList(8, 16)).isEqualTo(nodes.subList(8, 16));
+    }
+
+    @Test
+    void belowItsFeatureLevelTheGangWaitsForItsOwnRack() {
+        start("888", sliced(gang(16), 8));
+        cluster = new TestCluster(VirtualCluster.of(cluster.state()
+                .apply(new Change.MetaPut(cluster.state().meta().toBuilder()
+                        .setFeatureLevel(FeatureLevels.MOVED_SLICES - 1)
+                        .build()))));
+        assertThat(afterLosing("a0")).isEmpty();
+        assertThat(cluster.state().nominatedFor(cluster.live("gang").getUid())).hasSize(15);
+    }
+}

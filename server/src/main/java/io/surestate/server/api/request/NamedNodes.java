@@ -1,0 +1,52 @@
+package io.surestate.server.api.request;
+
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Node;
+import io.surestate.server.api.Problems;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Replaces the domains in a request's lists of nodes by their members, so that the log holds only names of nodes. Pure. */
+public final class NamedNodes {
+    private final DomainNames domains;
+
+    public NamedNodes(ClusterState state) {
+        this.domains =
+                new DomainNames(state.nodes().stream().map(NodeEntry::node).toList());
+    }
+
+    public static boolean hasDomain(List<String> words) {
+        return words.stream().anyMatch(DomainNames::isDomain);
+    }
+
+    /** Returns each name once. Of a domain it takes the members that pass the filter. */
+    public List<String> resolve(List<String> words, Predicate<Node> filter) {
+        Problems.range("nodes", words.size(), 1, NodeLimits.NODES_MAX);
+        return words.stream()
+                .distinct()
+                .flatMap(word -> DomainNames.isDomain(word)
+                        ? members(word).filter(filter).map(Node::getName)
+                        : Stream.of(word))
+                .distinct()
+                .toList();
+    }
+
+    public AdvanceReservation resolve(AdvanceReservation reservation) {
+        return hasDomain(reservation.getNodesList())
+                ? reservation.toBuilder()
+                        .clearNodes()
+                        .addAllNodes(resolve(reservation.getNodesList(), any -> true))
+                        .build()
+                : reservation;
+    }
+
+    private Stream<Node> members(String domain) {
+        Problems.require(domains.problem("nodes", domain));
+        return domains.nodes(domain).stream();
+    }
+}
