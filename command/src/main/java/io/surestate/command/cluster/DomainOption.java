@@ -1,5 +1,6 @@
 package io.surestate.command.cluster;
 
+import io.surestate.api.Names;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Node;
 import io.surestate.command.CliException;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The option {@code --domain} of the commands that take nodes. */
+/** The options that name domains, for the commands that take nodes. */
 public final class DomainOption {
     @Option(
             names = "--domain",
@@ -19,8 +20,11 @@ public final class DomainOption {
             description = "All nodes of a topology domain, such as r7 or rack=r7. Repeatable.")
     private List<String> domains = new ArrayList<>();
 
-    public boolean isGiven() {
-        return !domains.isEmpty();
+    @Option(names = "--domain-of", paramLabel = "NODE", split = ",", description = "All nodes of the innermost domain of this node, such as its NVL72. Repeatable.")
+private List<String> neighbors = new ArrayList<>();
+
+public boolean isGiven() {
+return !domains.isEmpty() || !neighbors.isEmpty();
     }
 
     /** Returns the members of the domains, each once. */
@@ -42,6 +46,13 @@ public final class DomainOption {
             });
             known.nodes(domain).forEach(node -> members.put(node.getName(), node));
         }
-        return List.copyOf(members.values());
+        for (String neighbor : neighbors) {
+List<Node> beside = known.beside(neighbor.strip());
+if (beside.isEmpty()) {
+throw CliException.refused("NOT_FOUND: " + Names.message("--domain-of", neighbor, "a node that is in a domain"));
+}
+beside.forEach(node -> members.put(node.getName(), node));
+}
+return List.copyOf(members.values());
     }
 }

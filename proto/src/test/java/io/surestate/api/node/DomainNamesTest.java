@@ -1,5 +1,6 @@
 package io.surestate.api.node;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Node;
@@ -38,4 +39,10 @@ class DomainNamesTest {
         assertThat(domains.problem("domain", name).orElseThrow()).contains(advice);
         assertThat(domains.nodes(name)).isEmpty();
     }
+
+@Test
+void findsADomainByOneOfItsNodes() {
+assertThat(domains.beside("b")).extracting(Node::getName).containsExactly("a", "b");
+assertThat(domains.beside("unknown")).isEmpty();
+}
 }
