@@ -20,11 +20,15 @@ public final class DomainOption {
             description = "All nodes of a topology domain, such as r7 or rack=r7. Repeatable.")
     private List<String> domains = new ArrayList<>();
 
-    @Option(names = "--domain-of", paramLabel = "NODE", split = ",", description = "All nodes of the innermost domain of this node, such as its NVL72. Repeatable.")
-private List<String> neighbors = new ArrayList<>();
+    @Option(
+            names = "--domain-of",
+            paramLabel = "NODE",
+            split = ",",
+            description = "All nodes of the innermost domain of this node, such as its NVL72. Repeatable.")
+    private List<String> neighbors = new ArrayList<>();
 
-public boolean isGiven() {
-return !domains.isEmpty() || !neighbors.isEmpty();
+    public boolean isGiven() {
+        return !domains.isEmpty() || !neighbors.isEmpty();
     }
 
     /** Returns the members of the domains, each once. */
@@ -47,12 +51,13 @@ return !domains.isEmpty() || !neighbors.isEmpty();
             known.nodes(domain).forEach(node -> members.put(node.getName(), node));
         }
         for (String neighbor : neighbors) {
-List<Node> beside = known.beside(neighbor.strip());
-if (beside.isEmpty()) {
-throw CliException.refused("NOT_FOUND: " + Names.message("--domain-of", neighbor, "a node that is in a domain"));
-}
-beside.forEach(node -> members.put(node.getName(), node));
-}
-return List.copyOf(members.values());
+            List<Node> beside = known.beside(neighbor.strip());
+            if (beside.isEmpty()) {
+                throw CliException.refused(
+                        "NOT_FOUND: " + Names.message("--domain-of", neighbor, "a node that is in a domain"));
+            }
+            beside.forEach(node -> members.put(node.getName(), node));
+        }
+        return List.copyOf(members.values());
     }
 }

@@ -23,12 +23,12 @@ public final class DomainNames {
 
     private final Map<List<Domain>, List<Node>> members = new LinkedHashMap<>();
     private final Map<String, Set<List<Domain>>> byName = new TreeMap<>();
-private final Map<String, List<Domain>> ofNode = new TreeMap<>();
+    private final Map<String, List<Domain>> ofNode = new TreeMap<>();
 
     public DomainNames(List<Node> nodes) {
         for (Node node : nodes) {
             List<Domain> path = node.getSpec().getDomainsList();
-ofNode.put(node.getName(), path);
+            ofNode.put(node.getName(), path);
             for (int depth = 1; depth <= path.size(); depth++) {
                 members.computeIfAbsent(path.subList(0, depth), first -> new ArrayList<>())
                         .add(node);
@@ -77,11 +77,11 @@ ofNode.put(node.getName(), path);
     }
 
     /** Returns the nodes of this node's innermost domain, or none if it is in no domain. */
-public List<Node> beside(String node) {
-return List.copyOf(members.getOrDefault(ofNode.getOrDefault(node, List.of()), List.of()));
-}
+    public List<Node> beside(String node) {
+        return List.copyOf(members.getOrDefault(ofNode.getOrDefault(node, List.of()), List.of()));
+    }
 
-/** Returns whether the node can be cordoned. The others are only described, and nothing is placed on them. */
+    /** Returns whether the node can be cordoned. The others are only described, and nothing is placed on them. */
     public static boolean takesCordon(Node node) {
         return node.getStatus().getState() != NodeState.NODE_STATE_PLANNED
                 || node.getStatus().hasPoolMember();

@@ -1,11 +1,11 @@
 package io.surestate.api.node;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Node;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,9 +40,9 @@ class DomainNamesTest {
         assertThat(domains.nodes(name)).isEmpty();
     }
 
-@Test
-void findsADomainByOneOfItsNodes() {
-assertThat(domains.beside("b")).extracting(Node::getName).containsExactly("a", "b");
-assertThat(domains.beside("unknown")).isEmpty();
-}
+    @Test
+    void findsADomainByOneOfItsNodes() {
+        assertThat(domains.beside("b")).extracting(Node::getName).containsExactly("a", "b");
+        assertThat(domains.beside("unknown")).isEmpty();
+    }
 }
