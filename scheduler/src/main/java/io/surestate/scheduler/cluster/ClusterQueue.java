@@ -234,6 +234,7 @@ public final class ClusterQueue {
             // Reservations, and what did not fit behind them, were computed from the old end.
             tracker.released();
         }
+        changed |= BrokenGangMove.isDue(job, now);
         preallocator.update(job);
         if (status.getFinishedMillis() != 0) {
             finished(job);

@@ -83,25 +83,53 @@ final class Growth {
             long expires = job.getStatus().getExpiresMillis();
             long left =
                     expires == 0 ? QueuedJob.UNLIMITED : expires + state.meta().getWallOffsetMillis() - calendar.now();
-            NodeScope scope = NodeScope.outside(calendar.closedTo(tracker.tree().path(job.getTenant()), left))
-                    .without(head.filter(reservation -> !reservation.lendsTo(left, left, calendar.now()))
-                            .map(BackfillReservation::reserved)
-                            .orElse(Reserved.NOTHING));
+            NodeScope scope = scope(entry, left, calendar, head);
             QuotaAccounts accounts = tracker.rules().accounts(job);
             new QuotaPlacer(scheduler, tracker)
                     .place(
-                            gang(state, entry),
+                            gang(job, joined(state, entry)),
                             accounts,
                             usage,
-                            tracker.imex()
-                                    .narrowForGrowth(state, entry, withinDomainWait(entry, scope, calendar.now())))
+                            withinDomainWait(entry, scope, calendar.now()))
                     .placement()
                     .ifPresent(placement -> {
                         usage.add(accounts, tracker.held(placement), 1, 0);
                         grown.add(placement);
                     });
         }
-        return grown;
+        return grown.isEmpty() ? moveBroken(gangs, calendar, head, signals) : grown;
+    }
+
+    /** Moves at most one gang, since each needs a view without its own tasks. Its time limit begins anew. */
+    private List<GangPlacement> moveBroken(
+            List<JobEntry> gangs,
+            ReservationCalendar calendar,
+            Optional<BackfillReservation> head,
+            NodeSignals signals) {
+        BrokenGangMove move = new BrokenGangMove(tracker, scheduler);
+        return gangs.stream()
+                .filter(entry -> BrokenGangMove.isDue(
+                        entry.job(), calendar.now() - tracker.state().meta().getWallOffsetMillis()))
+                .flatMap(entry -> move
+                        .place(
+                                entry,
+                                gang(entry.job(), List.of()),
+                                scope(entry, JobFacts.limit(entry.job()), calendar, head),
+                                signals)
+                        .stream())
+                .limit(1)
+                .toList();
+    }
+
+    /** Returns the nodes that the gang may take for this long. */
+    private NodeScope scope(
+            JobEntry entry, long millis, ReservationCalendar calendar, Optional<BackfillReservation> head) {
+        NodeScope open = NodeScope.outside(
+                        calendar.closedTo(tracker.tree().path(entry.job().getTenant()), millis))
+                .without(head.filter(reservation -> !reservation.lendsTo(millis, millis, calendar.now()))
+                        .map(BackfillReservation::reserved)
+                        .orElse(Reserved.NOTHING));
+        return tracker.imex().narrowForGrowth(tracker.state(), entry, open);
     }
 
     /** A gang that started small in order to be on few domains enters no further one until its wait is over. */
@@ -176,9 +204,9 @@ final class Growth {
         return tracker.state().job(next.uid()).orElseThrow().job();
     }
 
-    private PendingGang gang(ClusterState state, JobEntry entry) {
+    private static List<PendingGang.Joined> joined(ClusterState state, JobEntry entry) {
         Job job = entry.job();
-        List<PendingGang.Joined> joined = Stream.concat(
+        return Stream.concat(
                         entry.tasks().stream()
                                 .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
                                 .map(task -> new PendingGang.Joined(task.getGroup(), task.getIndex(), task.getNode())),
@@ -188,6 +216,10 @@ final class Growth {
                                         spare.getTask().getIndex(),
                                         spare.getNode())))
                 .toList();
+    }
+
+    private PendingGang gang(Job job, List<PendingGang.Joined> joined) {
+        ClusterState state = tracker.state();
         return new PendingGang(
                 job.getUid(),
                 job.getGeneration(),

@@ -2,9 +2,13 @@ package io.surestate.scheduler.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.JobReconciliation;
+import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.Change;
@@ -12,8 +16,10 @@ import io.surestate.statemachine.state.Conservation;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A gang that restarts in place loses nodes in full racks. No time passes, so it never waits for a timeout. */
+/** A gang with checkpoints loses nodes in full racks. No time passes unless a test says so. */
 class MovedSlicesTest extends RackFixture {
 
     private List<String> start(String free, Job.Builder job) {
@@ -122,5 +128,23 @@ class MovedSlicesTest extends RackFixture {
                         .build()))));
         assertThat(afterLosing("a0")).isEmpty();
         assertThat(cluster.state().nominatedFor(cluster.live("gang").getUid())).hasSize(15);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"888, b3, aaaaaaaacccccccc, 0", "888, a3, bbbbbbbbcccccccc, 1", "887, a3, aaaaaaabbbbbbbb, 0"})
+    void aRunningElasticGangRestartsOnlyToMoveItsFirstSlice(String free, String lost, String racks, int moves) {
+        Job.Builder job = sliced(gang(16), 8);
+        group(job).setMinCount(8);
+        start(free, job);
+        assertThat(afterLosing(lost)).hasSize(15);
+
+        cluster.pass(JobLimits.BROKEN_SLICE_WAIT_MILLIS);
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setReconcileJobs(ReconcileJobs.newBuilder()
+                        .addJobs(JobReconciliation.newBuilder()
+                                .setJobUid(cluster.live("gang").getUid()))));
+
+        assertThat(afterLosing()).isEqualTo(racks);
+        assertThat(cluster.live("gang").getStatus().getMoves()).isEqualTo(moves);
     }
 }

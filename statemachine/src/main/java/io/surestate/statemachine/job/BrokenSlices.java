@@ -42,6 +42,12 @@ public final class BrokenSlices {
         return until != 0 && JobState.of(job) == JobState.RUNNING ? until : JobTimers.NEVER;
     }
 
+    /** Returns whether a broken slice could not leave at the end of its wait. That shows in the next wait, which is longer than a first one. */
+    public static boolean hadToStay(Job job, long clusterMillis) {
+        return JobState.of(job) == JobState.RUNNING
+                && job.getStatus().getSliceWaitUntilMillis() - clusterMillis > JobLimits.BROKEN_SLICE_WAIT_MILLIS;
+    }
+
     /** Ends the wait. Another one begins if a broken slice has to stay, since the gang may yet grow. */
     public static void timeIsUp(StateTransaction txn, Job job) {
         boolean remains = false;

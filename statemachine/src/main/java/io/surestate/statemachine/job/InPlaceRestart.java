@@ -104,7 +104,7 @@ public final class InPlaceRestart {
     }
 
     /** An external scheduler places each attempt itself. */
-    static boolean isEnabled(JobSpec spec) {
+    public static boolean isEnabled(JobSpec spec) {
         return (spec.hasCheckpoint() || spec.hasSavesState())
                 && (spec.getScheduler().isEmpty() || spec.getScheduler().equals(Names.SCHEDULER_DEFAULT));
     }
