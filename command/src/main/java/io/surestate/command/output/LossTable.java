@@ -7,6 +7,7 @@ import io.surestate.api.v1.LossStatement;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats a statement of losses. */
 public final class LossTable {
@@ -25,7 +26,7 @@ public final class LossTable {
             case LOSS_CAUSE_SWITCHED_OFF -> "switched off";
             case LOSS_CAUSE_HELD_BACK -> "held back";
             case LOSS_CAUSE_FREE_WHILE_WAITING -> "free while jobs waited";
-            case LOSS_CAUSE_FRAGMENTATION -> "of which fragmentation";
+            case LOSS_CAUSE_FRAGMENTATION -> "  of which fragmentation";
             case LOSS_CAUSE_NO_DEMAND -> "no demand";
             case LOSS_CAUSE_LOST_NODE -> "waiting for a lost node";
             case LOSS_CAUSE_UNSPECIFIED, UNRECOGNIZED -> "other";
@@ -35,7 +36,7 @@ public final class LossTable {
     /** Returns one row for each cause, with its largest jobs and nodes. */
     public static String of(LossStatement statement) {
         Table table = new Table("CAUSE", "DEVICE-HOURS", "SHARE", "JOBS", "NODES");
-        for (Loss loss : statement.getCausesList()) {
+        for (Loss loss : withParts(statement)) {
             table.row(
                     name(loss.getCause()),
                     hours(loss.getDeviceHours()),
@@ -50,6 +51,15 @@ public final class LossTable {
                         "",
                         "")
                 .toString();
+    }
+
+    private static List<Loss> withParts(LossStatement statement) {
+        return statement.getCausesList().stream()
+                .flatMap(loss ->
+                        loss.getCause() == LossCause.LOSS_CAUSE_FREE_WHILE_WAITING && statement.hasFragmentation()
+                                ? Stream.of(loss, statement.getFragmentation())
+                                : Stream.of(loss))
+                .toList();
     }
 
     public static String hours(double hours) {

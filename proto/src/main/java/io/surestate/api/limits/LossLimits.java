@@ -7,4 +7,7 @@ public interface LossLimits {
 
     /** Jobs, and nodes, that it lists for each cause. */
     int SHARES_MAX = 1_000;
+
+    /** Fragmentation is judged for so many sizes and shapes of jobs in one period: those that waited longest in all. */
+    int NEEDS_MAX = 128;
 }

@@ -20,10 +20,18 @@ public final class Demand {
     /** Holds, for each bound, the total time before it in which any job waited. */
     private final long[] waitedBefore;
 
+    private final List<Wait> arranged;
+
     /** One job's wait. */
-    public record Wait(long from, long to, Owner job) {}
+    public record Wait(long from, long to, Owner job, Optional<DeviceNeed> need) {
+        /** Describes the wait of a job that can take its devices wherever they are. */
+        public Wait(long from, long to, Owner job) {
+            this(from, to, job, Optional.empty());
+        }
+    }
 
     public Demand(List<Wait> waits) {
+        arranged = waits.stream().filter(wait -> wait.need().isPresent()).toList();
         times = waits.stream()
                 .flatMapToLong(wait -> LongStream.of(wait.from(), wait.to()))
                 .sorted()
@@ -44,6 +52,11 @@ public final class Demand {
                 waitedBefore[at] = waitedBefore[at - 1] + (longest.get(at - 1).isPresent() ? time - times[at - 1] : 0);
             }
         }
+    }
+
+    /** Returns the waits of the jobs that need their devices together. */
+    List<Wait> arranged() {
+        return arranged;
     }
 
     /** Returns the period that contains this time, or -1 if it is before all. */

@@ -12,5 +12,5 @@ public interface LossSink {
     void free(long atMillis, LossCause cause, String node, long amount);
 
     /** Attributes a part of the free time to the job that had waited longest. */
-    void waited(long atMillis, Owner job, long amount);
+    void waited(long atMillis, LossCause cause, Owner job, long amount);
 }

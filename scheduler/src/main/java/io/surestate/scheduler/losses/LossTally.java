@@ -1,5 +1,6 @@
 package io.surestate.scheduler.losses;
 
+import io.surestate.api.v1.Loss;
 import io.surestate.api.v1.LossCause;
 import io.surestate.api.v1.LossShare;
 import io.surestate.api.v1.LossStatement;
@@ -32,7 +33,7 @@ public final class LossTally implements LossSink {
     /** Counts what the tenant held, or all capacity if no tenant is given. */
     public LossTally(String tenant) {
         this.tenant = tenant;
-        EnumSet.range(LossCause.LOSS_CAUSE_WORK, LossCause.LOSS_CAUSE_LOST_NODE)
+        EnumSet.range(LossCause.LOSS_CAUSE_WORK, LossCause.LOSS_CAUSE_FRAGMENTATION)
                 .forEach(cause -> byCause.put(cause, new Sums()));
     }
 
@@ -56,9 +57,9 @@ public final class LossTally implements LossSink {
     }
 
     @Override
-    public void waited(long atMillis, Owner job, long amount) {
+    public void waited(long atMillis, LossCause cause, Owner job, long amount) {
         if (tenant.isEmpty()) {
-            attribute(LossCause.LOSS_CAUSE_FREE_WHILE_WAITING, job, amount);
+            attribute(cause, job, amount);
         }
     }
 
@@ -84,14 +85,22 @@ public final class LossTally implements LossSink {
 
     /** Lists up to {@code limit} jobs and nodes for each cause. */
     public LossStatement.Builder statement(long startMillis, long endMillis, int limit) {
-        LossStatement.Builder statement = LossStatement.newBuilder()
-                .setStartMillis(startMillis)
-                .setEndMillis(endMillis)
-                .setCapacityDeviceHours(byCause.values().stream()
-                        .mapToDouble(sums -> sums.total / PER_DEVICE_HOUR)
-                        .sum());
-        byCause.forEach((cause, sums) -> statement
-                .addCausesBuilder()
+        LossStatement.Builder statement =
+                LossStatement.newBuilder().setStartMillis(startMillis).setEndMillis(endMillis);
+        byCause.forEach((cause, sums) -> {
+            if (cause != LossCause.LOSS_CAUSE_FRAGMENTATION) {
+                statement.addCauses(loss(cause, sums, limit));
+            } else if (sums.total > 0) {
+                statement.setFragmentation(loss(cause, sums, limit));
+            }
+        });
+        return statement.setCapacityDeviceHours(statement.getCausesList().stream()
+                .mapToDouble(Loss::getDeviceHours)
+                .sum());
+    }
+
+    private static Loss.Builder loss(LossCause cause, Sums sums, int limit) {
+        return Loss.newBuilder()
                 .setCause(cause)
                 .setDeviceHours(sums.total / PER_DEVICE_HOUR)
                 .addAllJobs(largest(
@@ -102,8 +111,7 @@ public final class LossTally implements LossSink {
                                 .setTenant(job.tenant())
                                 .setUid(job.uid())))
                 .addAllNodes(largest(
-                        sums.nodes, limit, node -> LossShare.newBuilder().setName(node))));
-        return statement;
+                        sums.nodes, limit, node -> LossShare.newBuilder().setName(node)));
     }
 
     private static <K> List<LossShare> largest(Map<K, Long> amounts, int limit, Function<K, LossShare.Builder> named) {

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.losses;
 
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.LossCause;
 import io.surestate.api.v1.NodeCapacity;
 import java.util.ArrayDeque;
@@ -23,6 +24,8 @@ public final class NodeTimeline {
     /** Maps each time to the change in the number of reservations and budgets that hold the node back. */
     private final NavigableMap<Long, Integer> holdBacks = new TreeMap<>();
 
+    private List<Domain> domains = List.of();
+
     /**
      * Devices that an owner held.
      *
@@ -36,6 +39,15 @@ public final class NodeTimeline {
      */
     public void setCapacity(long from, NodeCapacity capacity) {
         capacities.putIfAbsent(from, capacity);
+    }
+
+    /** Sets the node's topology domains for all times. */
+    public void setDomains(List<Domain> path) {
+        domains = path;
+    }
+
+    List<Domain> domains() {
+        return domains;
     }
 
     public boolean hasDevices() {

@@ -224,6 +224,9 @@ public final class FeatureLevels {
     /** The queue settings have the edition of strict Slurm mode. */
     public static final int SLURM_EDITIONS = 12;
 
+    /** The sums of losses have the cause fragmentation. */
+    public static final int FRAGMENTATION_SUMS = 12;
+
     /** The exit of a program counts although its node was rebooted or lost before the task's final report. */
     public static final int LATE_EXITS = 12;
 

@@ -59,6 +59,11 @@ final class CapacityHistory {
         history.capacities.forEach((name, capacity) -> history.node(name).setCapacity(Long.MIN_VALUE, capacity));
         history.exhaustedUntil.forEach((budget, until) -> history.holdBack(budget, startMillis, until));
         history.reservations.values().forEach(reserved -> history.holdBack(reserved, startMillis));
+        // History has no domains, so each node has those of today.
+        view.state()
+                .nodes()
+                .forEach(entry -> history.node(entry.node().getName())
+                        .setDomains(entry.node().getSpec().getDomainsList()));
         return history.nodes;
     }
 

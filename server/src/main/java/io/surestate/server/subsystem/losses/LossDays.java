@@ -6,6 +6,7 @@ import io.surestate.log.v1.StoredShare;
 import io.surestate.scheduler.losses.LossSink;
 import io.surestate.scheduler.losses.Owner;
 import io.surestate.server.subsystem.sums.Contribution;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.StoredSums;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ final class LossDays implements LossSink {
     private static final int HALF_HOURS = (int) (Contribution.DAY_MILLIS / Contribution.HALF_HOUR_MILLIS);
 
     private final StoredSums stored;
+    private final boolean storesFragmentation;
     private final Map<Key, Row> rows = new HashMap<>();
 
     private record Key(String tenant, int day, LossCause cause) {}
@@ -68,7 +70,9 @@ final class LossDays implements LossSink {
         }
     }
 
-    LossDays(StoredSums stored) {
+    /** Takes the cluster's feature level, since older servers cannot store a cause that they do not know. */
+    LossDays(StoredSums stored, int level) {
+        this.storesFragmentation = level >= FeatureLevels.FRAGMENTATION_SUMS;
         this.stored = stored;
     }
 
@@ -120,13 +124,14 @@ final class LossDays implements LossSink {
     }
 
     @Override
-    public void waited(long atMillis, Owner job, long amount) {
-        row("", atMillis, LossCause.LOSS_CAUSE_FREE_WHILE_WAITING).jobs.merge(job, amount, Long::sum);
+    public void waited(long atMillis, LossCause cause, Owner job, long amount) {
+        row("", atMillis, cause).jobs.merge(job, amount, Long::sum);
     }
 
     /** Returns the days that have changed, the cluster's first. Their lists have so many entries, and the cluster's ten times as many nodes. */
     List<LossDay> changed(int shares, boolean incomplete) {
         return rows.values().stream()
+                .filter(row -> storesFragmentation || row.before.getCause() != LossCause.LOSS_CAUSE_FRAGMENTATION)
                 .map(row -> row.message(shares, row.before.getTenant().isEmpty() ? 10 * shares : shares, incomplete))
                 .sorted(Comparator.comparing(LossDay::getTenant)
                         .thenComparing(LossDay::getDay)

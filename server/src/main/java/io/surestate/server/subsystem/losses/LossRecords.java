@@ -6,6 +6,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.LossCause;
 import io.surestate.scheduler.losses.Demand;
+import io.surestate.scheduler.losses.DeviceNeed;
 import io.surestate.scheduler.losses.JobTimeline;
 import io.surestate.scheduler.losses.LossAccounting;
 import io.surestate.scheduler.losses.LossAccounting.Window;
@@ -120,7 +121,8 @@ final class LossRecords {
         lacksEvents |= job.getStatus().getEvents() >= JobLimits.JOB_EVENTS_MAX;
         JobTimeline timeline = timelines.of(job);
         Owner owner = JobTimelines.owner(job);
-        timeline.waits().forEach(wait -> waits.add(new Demand.Wait(wait[0], wait[1], owner)));
+        Optional<DeviceNeed> need = DeviceNeed.of(job.getSpec());
+        timeline.waits().forEach(wait -> waits.add(new Demand.Wait(wait[0], wait[1], owner, need)));
         return new Holder(owner, causes.apply(timeline));
     }
 

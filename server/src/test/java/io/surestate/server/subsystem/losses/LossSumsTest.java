@@ -28,6 +28,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares statements from the sums with those from the records, which {@link LossReportTest} checks against known figures. */
@@ -173,6 +174,25 @@ class LossSumsTest {
         assertThat(cut.getApproximate() && cut.getApproximateShares()).isTrue();
         cluster.server.backUp(directory.resolve("backup"));
         assertTotals(cluster.server.restored(directory.resolve("backup")), expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"11, 0", "12, 1"})
+    void fragmentationOutlastsAPurgeFromItsLevelOn(int level, double keptHours) {
+        start(level);
+        submit("t0", 2, 3, 0);
+        submit("t1", 1, 2, 0);
+        cluster.advanceSeconds(3_700);
+        Question second = new Question("", HALF_HOUR, 2 * HALF_HOUR);
+        Loss recorded = statement(cluster.server, second, Budget.LARGE).getFragmentation();
+        names.forEach(cluster::cancel);
+        purge();
+
+        assertThat(recorded.getDeviceHours()).isEqualTo(1);
+        assertThat(recorded.getJobs(0).getName()).isEqualTo("j1");
+        LossStatement summed = statement(cluster.server, second, NO_RECORDS);
+        assertThat(summed.getFragmentation().getDeviceHours()).isEqualTo(keptHours);
+        assertThat(hours(summed, LossCause.LOSS_CAUSE_FREE_WHILE_WAITING)).isEqualTo(1);
     }
 
     @Test
