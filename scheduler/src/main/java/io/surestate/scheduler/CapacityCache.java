@@ -18,6 +18,7 @@ import io.surestate.scheduler.gang.GangSearch;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.GrowthRequest;
 import io.surestate.scheduler.gang.GrowthSearch;
+import io.surestate.scheduler.gang.TaskCapacity;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.policy.Policy;
@@ -195,7 +196,25 @@ final class CapacityCache {
     /** Returns whether the gang fits, without taking anything or teaching the policy. */
     boolean fits(GangRequest gang, NodeScope scope) {
         capacity.domains().withhold(scope.withheld());
-        return !trial(gang, scope).isEmpty();
+        return isCountable(gang)
+                ? TaskCapacity.mayHold(capacity, gang.groups().get(0), nodes(scope))
+                : !trial(gang, scope).isEmpty();
+    }
+
+    /** Alike tasks of one device that may go to any node need no search, which would place each of them. */
+    private boolean isCountable(GangRequest gang) {
+        GroupRequest group = gang.groups().get(0);
+        Shape shape = group.shape();
+        String spread = group.topology().getSpread();
+        boolean anywhere = !GroupRequest.requiresDomain(gang.topology())
+                && !GroupRequest.requiresDomain(group.topology())
+                && (spread.isEmpty() || spread.equals(Fabric.NODE));
+        return anywhere
+                && gang.groups().size() == 1
+                && shape.deviceCount() == 1
+                && !shape.others().numaAligned()
+                && shape.others().ofCluster().isEmpty()
+                && !capacity.domains().limits(shape);
     }
 
     long left(String label) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -91,9 +92,12 @@ public final class DomainNames {
         return paths.stream().limit(SHOWN_MAX).map(DomainNames::text).collect(Collectors.joining(" or "));
     }
 
-    private static String text(List<Domain> path) {
-        return path.stream()
-                .map(domain -> domain.getLevel() + "=" + domain.getName())
-                .collect(Collectors.joining("/"));
+    /** Returns the path of a node's innermost domain, which is empty if it has none. */
+    public static String text(List<Domain> path) {
+        StringJoiner text = new StringJoiner("/");
+        for (Domain step : path) {
+            text.add(step.getLevel() + "=" + step.getName());
+        }
+        return text.toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.fabric;
 
+import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.scheduler.capacity.NodeSet;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ public final class Fabric {
         }
         Map<String, List<Integer>> byPath = new TreeMap<>();
         for (int node = 0; node < nodes; node++) {
-            byPath.computeIfAbsent(path(paths.get(node)), unused -> new ArrayList<>())
+            byPath.computeIfAbsent(DomainNames.text(paths.get(node)), unused -> new ArrayList<>())
                     .add(node);
         }
         rank = new int[nodes];
@@ -93,7 +94,7 @@ public final class Fabric {
             List<Domain> path = paths.get(node);
             for (int i = 0; i < path.size(); i++) {
                 if (path.get(i).getLevel().equals(level)) {
-                    members.computeIfAbsent(path(path.subList(0, i + 1)), unused -> new ArrayList<>())
+                    members.computeIfAbsent(DomainNames.text(path.subList(0, i + 1)), unused -> new ArrayList<>())
                             .add(node);
                 }
             }
@@ -115,16 +116,7 @@ public final class Fabric {
     /** Returns the path of a node's domain of one level, if it has one. */
     public static Optional<String> path(List<Domain> path, String level) {
         int depth = path.stream().map(Domain::getLevel).toList().indexOf(level);
-        return depth < 0 ? Optional.empty() : Optional.of(path(path.subList(0, depth + 1)));
-    }
-
-    /** Returns the path of a node's innermost domain, which is empty if it has none. */
-    public static String path(List<Domain> path) {
-        return String.join(
-                "/",
-                path.stream()
-                        .map(step -> step.getLevel() + "=" + step.getName())
-                        .toList());
+        return depth < 0 ? Optional.empty() : Optional.of(DomainNames.text(path.subList(0, depth + 1)));
     }
 
     /** Returns the levels, outermost first. */

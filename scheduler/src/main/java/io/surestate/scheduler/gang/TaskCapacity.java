@@ -35,7 +35,7 @@ public final class TaskCapacity {
     }
 
     /** Returns false only if the group cannot fit on these nodes. It stops counting when it has enough. */
-    static boolean mayHold(ClusterCapacity capacity, GroupRequest group, NodeSet nodes) {
+    public static boolean mayHold(ClusterCapacity capacity, GroupRequest group, NodeSet nodes) {
         Topology topology = group.topology();
         int perNodeMax = topology.getSpread().equals(Fabric.NODE) ? Math.max(1, topology.getMaxPerDomain()) : UNLIMITED;
         int tasks = group.places();

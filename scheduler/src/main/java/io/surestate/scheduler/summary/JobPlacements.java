@@ -2,6 +2,7 @@ package io.surestate.scheduler.summary;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.HostRanges;
+import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPlacement;
@@ -46,7 +47,7 @@ public final class JobPlacements {
         if (!isInDomain(state, placed)) {
             return Optional.empty();
         }
-        Map<String, List<Task>> byPath = grouped(placed, task -> Fabric.path(domainsOf(state, task)));
+        Map<String, List<Task>> byPath = grouped(placed, task -> DomainNames.text(domainsOf(state, task)));
         JobPlacement.Builder placement = JobPlacement.newBuilder();
         byPath.forEach((path, own) -> placement
                 .addDomainsBuilder()

@@ -14,7 +14,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Counts the devices of one node by their state. Immutable once constructed. */
 final class NodeDevices {
@@ -60,15 +59,22 @@ final class NodeDevices {
                 free.add(device);
             }
         }
-        size = installed.entrySet().stream()
-                .map(kind -> new Size(kind.getKey(), kind.getValue()))
-                .max(Size.ORDER)
-                .orElse(Size.NONE);
+        size = largest(installed);
         if (!entry.schedulable() || !hasUsable) {
             withheld = Optional.of(WithheldCause.WITHHELD_CAUSE_OUT_OF_SERVICE);
         } else {
             withheld = full ? Optional.of(WithheldCause.WITHHELD_CAUSE_FULL) : reservation;
         }
+    }
+
+    private static Size largest(Map<DeviceKind, Integer> installed) {
+        Size largest = Size.NONE;
+        for (Map.Entry<DeviceKind, Integer> kind : installed.entrySet()) {
+            if (kind.getValue() > largest.count()) {
+                largest = new Size(kind.getKey(), kind.getValue());
+            }
+        }
+        return largest;
     }
 
     private static boolean isBlocked(Device device, List<DeviceCondition> conditions) {
@@ -108,7 +114,7 @@ final class NodeDevices {
     boolean fits(Size task) {
         return task.count() == 0
                 ? withheld.isEmpty() && entry.allocations().isEmpty()
-                : freeFor(task).count() == task.count();
+                : freeFor(task).size() == task.count();
     }
 
     /** Returns the devices that such a task would get. */
@@ -121,9 +127,13 @@ final class NodeDevices {
         return claim.build();
     }
 
-    private Stream<Device> freeFor(Size task) {
-        return free.stream()
-                .filter(device -> device.getKind() == task.kind() && device.getParentPlusOne() == 0)
-                .limit(task.count());
+    private List<Device> freeFor(Size task) {
+        List<Device> devices = new ArrayList<>(task.count());
+        for (Device device : free) {
+            if (devices.size() < task.count() && device.getKind() == task.kind() && device.getParentPlusOne() == 0) {
+                devices.add(device);
+            }
+        }
+        return devices;
     }
 }

@@ -44,9 +44,12 @@ public enum Fragmentation {
         return !divisible.isEmpty() && fits.test(loose.build()) ? Optional.of(NODES) : Optional.empty();
     }
 
+    /** A task with constraints inside its node can fail although the node has enough free devices. */
     private static boolean isDivisible(TaskGroup.Builder group) {
         Resources request = group.getResources();
         return !group.getExclusive()
+                && !request.getNumaAligned()
+                && request.getDeviceLinkBitsPerSecond() == 0
                 && request.getDevicesCount() == 1
                 && request.getDevices(0).getCount() > 1
                 && (long) request.getDevices(0).getCount() * group.getCount() <= JobLimits.TASKS_PER_GROUP_MAX;
