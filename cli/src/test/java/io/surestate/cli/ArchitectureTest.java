@@ -76,7 +76,9 @@ class ArchitectureTest {
             .orShould()
             .accessField(SlurmMode.class, "EDITION_1")
             .orShould()
-            .accessField(SlurmMode.class, "EDITION_2");
+            .accessField(SlurmMode.class, "EDITION_2")
+            .orShould()
+            .accessField(SlurmMode.class, "EDITION_3");
 
     @ArchTest
     static final ArchRule THE_CORE_IS_KNOWN_THROUGH_THE_SIMULATOR_ALONE = noClasses()

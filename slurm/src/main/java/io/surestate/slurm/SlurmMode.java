@@ -9,14 +9,18 @@ import java.util.Optional;
 /**
  * Decides where Slurm's commands follow Slurm, and where they keep a released behavior. Each row of the tables "Strict mode" and
  * "Editions" in the manual has a method, in the tables' order, and no other code asks which mode is set. The method is here, or in
- * {@code Step::SlurmMode} if the agent's Perl programs need it, or under the same name in both.
+ * {@code Step::SlurmMode} if the agent's Perl programs need it, or under the same name in both. One that only the agent's Java code needs
+ * is in {@link SlurmEditions}.
  */
 public enum SlurmMode {
     DEFAULT(0),
     /** This is the strict mode of version 0.5.0. */
     EDITION_1(SlurmEditions.FIRST),
     /** This is the strict mode of version 0.6.0. */
-    EDITION_2(SlurmEditions.SECOND);
+    EDITION_2(SlurmEditions.SECOND),
+
+    /** This is the strict mode of version 0.7.0. */
+    EDITION_3(SlurmEditions.THIRD);
 
     private final int edition;
 

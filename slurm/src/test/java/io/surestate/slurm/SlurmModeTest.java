@@ -48,6 +48,9 @@ class SlurmModeTest {
         Set<String> earlier = decisions(SlurmMode.DEFAULT);
         for (int edition = SlurmEditions.FIRST; edition <= SlurmEditions.NEWEST; edition++) {
             Set<String> added = decisions(SlurmMode.valueOf("EDITION_" + edition));
+            if (SlurmEditions.namesBlockInAddress(edition)) {
+                added.add("namesBlockInAddress");
+            }
             added.removeAll(earlier);
             Pattern.compile("(?m)^sub (\\w+) .*_since\\(" + edition + "\\)")
                     .matcher(perl)
@@ -73,7 +76,7 @@ class SlurmModeTest {
         "true, 10, 0, EDITION_1",
         "true, 11, 0, EDITION_2",
         "true, 12, 1, EDITION_1",
-        "true, 99, 9, EDITION_2",
+        "true, 99, 9, EDITION_3",
         "false, 12, 2, DEFAULT"
     })
     void aClusterHasItsStoredEditionOrThatOfItsLevel(boolean strict, int level, int stored, SlurmMode expected) {

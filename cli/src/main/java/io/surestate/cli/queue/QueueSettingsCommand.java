@@ -74,7 +74,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--slurm-edition",
             paramLabel = "N",
-            description = "The edition of strict Slurm mode; 1 to " + SlurmEditions.NEWEST
+            description = "Edition of strict Slurm mode; 1 to " + SlurmEditions.NEWEST
                     + ". A new cluster has the newest, and an upgrade keeps it.")
     private Optional<Integer> slurmEdition = Optional.empty();
 

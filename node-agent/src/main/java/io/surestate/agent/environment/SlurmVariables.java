@@ -96,7 +96,7 @@ final class SlurmVariables {
         if (task.getTimeLimitMillis() > 0) {
             env.put("SLURM_JOB_END_TIME", Long.toString((startMillis + task.getTimeLimitMillis()) / MILLI));
         }
-        // As under Slurm without a topology plug-in.
+        // These are the values of Slurm without a topology plug-in. DomainVariables may add the block.
         env.put(
                 "SLURM_TOPOLOGY_ADDR",
                 task.getGang().getNodes(task.getRank().getNode()).getName());

@@ -17,6 +17,7 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
@@ -160,6 +161,11 @@ public record Isolation(
                 .filter(amount -> amount.getType() == FabricPoolType.FABRIC_POOL_TYPE_MEMORY)
                 .mapToLong(PooledAmount::getBytes)
                 .sum();
+    }
+
+    /** Returns the node's topology domains, outermost first. */
+    List<Domain> domains() {
+        return node.get().getDomainsList();
     }
 
     /** The NUMA nodes without CPUs whose memory the task has asked for. */

@@ -3,6 +3,7 @@ package io.surestate.agent.launch;
 import io.surestate.agent.cgroup.CgroupLimits;
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointDirectory;
+import io.surestate.agent.environment.DomainVariables;
 import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.environment.RankVariables;
@@ -316,6 +317,7 @@ public final class TaskStart {
             usual.putAll(hostFiles(directory).variables());
             usual.putAll(hostFiles(directory).rankTableVariables(task));
         }
+        usual.putAll(DomainVariables.of(task, settings.isolation().domains()));
         if (task.getEndsOnStall()) {
             // Python holds back what it prints to a pipe, which would look like a stall.
             usual.put("PYTHONUNBUFFERED", "1");

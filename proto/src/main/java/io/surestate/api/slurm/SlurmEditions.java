@@ -8,9 +8,11 @@ import java.util.Optional;
 public final class SlurmEditions {
     public static final int FIRST = 1;
     public static final int SECOND = 2;
-    public static final int NEWEST = SECOND;
+    public static final int THIRD = 3;
+    public static final int NEWEST = THIRD;
 
     private static final int LEVEL_OF_SECOND = 11;
+    private static final int LEVEL_OF_THIRD = 12;
 
     private SlurmEditions() {}
 
@@ -22,7 +24,15 @@ public final class SlurmEditions {
 
     /** Returns the newest edition of a feature level. Apply calls this, so the result for a released level must not change. */
     public static int ofLevel(int level) {
-        return level < LEVEL_OF_SECOND ? FIRST : SECOND;
+        if (level < LEVEL_OF_SECOND) {
+            return FIRST;
+        }
+        return level < LEVEL_OF_THIRD ? SECOND : THIRD;
+    }
+
+    /** {@code SLURM_TOPOLOGY_ADDR} begins with the node's block. The agent decides this, and has no {@code SlurmMode}. */
+    public static boolean namesBlockInAddress(int edition) {
+        return edition >= THIRD;
     }
 
     /** Returns a message unless this version knows the edition. */

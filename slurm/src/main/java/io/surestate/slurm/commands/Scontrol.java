@@ -262,7 +262,8 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
-        NodeFacts facts = new NodeFacts(session, context.environment());
+        NodeFacts facts =
+                new NodeFacts(session, context.environment(), context.time().millis());
         if (options.has(ScontrolOption.JSON)) {
             Columns<NodeRow> columns = NodeColumns.create(times());
             SlurmJson.print(

@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -66,7 +67,7 @@ final class Sinfo extends SlurmCommand {
                 .noneMatch(options::has)) {
             options.addDefaults(context.environment(), VariableScope.DEFAULT_FORMAT);
         }
-        Predicate<NodeLists.Entry> wanted = filter(options);
+        BiPredicate<NodeLists.Entry, NodeFacts> wanted = filter(options);
         Columns<NodeRow> columns = NodeColumns.create(times());
         Optional<RowFormat<NodeRow>> given = options.has(SinfoOption.FORMAT) || options.has(SinfoOption.FORMAT_BY_NAME)
                 ? Optional.of(new RowFormat<>(columns, options, ""))
@@ -78,7 +79,8 @@ final class Sinfo extends SlurmCommand {
                 return;
             }
             List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
-            NodeFacts facts = new NodeFacts(session, context.environment());
+            NodeFacts facts =
+                    new NodeFacts(session, context.environment(), context.time().millis());
             Partitions partitions = facts.partitions();
             RowFormat<NodeRow> format = given.orElseGet(() -> new RowFormat<>(
                     columns, options, defaultFormat(options, all, partitions, listing.hasLongFormatOfSlurm(session))));
@@ -87,7 +89,12 @@ final class Sinfo extends SlurmCommand {
             }
             print(
                     facts,
-                    lines(inPartitions(all, partitions, options).filter(wanted), facts, columns, format, options),
+                    lines(
+                            inPartitions(all, partitions, options).filter(entry -> wanted.test(entry, facts)),
+                            facts,
+                            columns,
+                            format,
+                            options),
                     columns,
                     format,
                     options);
@@ -168,14 +175,15 @@ final class Sinfo extends SlurmCommand {
                 .forEach(context.out()::println);
     }
 
-    private Predicate<NodeLists.Entry> filter(SlurmOptions options) {
+    private BiPredicate<NodeLists.Entry, NodeFacts> filter(SlurmOptions options) {
         Set<String> names = Set.copyOf(options.readingFilesOf(context.caller()).hosts(SinfoOption.NODES));
         List<String> states = options.get(SinfoOption.STATES, Sinfo::states).orElse(List.of("all"));
-        return entry -> (names.isEmpty() || names.contains(entry.node().getName()))
+        return (entry, facts) -> (names.isEmpty() || names.contains(entry.node().getName()))
                 && !options.has(NodeColumns.state(entry).equals("down") ? SinfoOption.RESPONDING : SinfoOption.DEAD)
                 && (!options.has(SinfoOption.LIST_REASONS)
                         || NodeColumns.reason(entry).isPresent())
-                && states.stream().anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state)));
+                && states.stream()
+                        .anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, facts, state)));
     }
 
     /** As in sbatch, a name that is no pool has no effect in a cluster without classes. */
@@ -201,13 +209,14 @@ final class Sinfo extends SlurmCommand {
         return Values.list(lowerCase);
     }
 
-    private static boolean isIn(NodeLists.Entry node, String state) {
+    private static boolean isIn(NodeLists.Entry node, NodeFacts facts, String state) {
         return state.equals("all")
                 || state.equals(NodeColumns.shortState(node))
                 || NodeColumns.state(node).startsWith(state)
                 || ("allocated".startsWith(state) && node.usage().getAllocations() > 0)
                 || (state.startsWith("no") && NodeColumns.state(node).equals("down"))
-                || NodeColumns.power(node).startsWith(state);
+                || NodeColumns.power(node).startsWith(state)
+                || ((state.equals("resv") || "reserved".startsWith(state)) && facts.isReserved(node));
     }
 
     /** The columns of names are as wide as the longest. Only strict Slurm mode has all the columns of {@code --long}. */

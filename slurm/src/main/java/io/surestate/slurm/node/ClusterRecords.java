@@ -183,8 +183,12 @@ public final class ClusterRecords {
     }
 
     private static String state(AdvanceReservation one, long nowMillis) {
+        return isActive(one, nowMillis) ? "ACTIVE" : "INACTIVE";
+    }
+
+    static boolean isActive(AdvanceReservation one, long nowMillis) {
         long since = nowMillis - startMillis(one);
-        return since >= 0 && since < one.getDurationMillis() ? "ACTIVE" : "INACTIVE";
+        return since >= 0 && since < one.getDurationMillis();
     }
 
     /** Returns the lines of {@code sinfo --reservation}, with their heading. */

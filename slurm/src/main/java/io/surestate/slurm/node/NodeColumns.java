@@ -100,7 +100,8 @@ public final class NodeColumns {
     }
 
     /** Returns a base state, and then flags. */
-    static List<String> flags(NodeLists.Entry node) {
+    static List<String> flags(NodeRow row) {
+        NodeLists.Entry node = row.first();
         List<String> states = new ArrayList<>(
                 switch (state(node)) {
                     case "drained" -> List.of("IDLE", "DRAIN");
@@ -108,10 +109,16 @@ public final class NodeColumns {
                         List.of(node.usage().getCpuMillicoresFree() == 0 ? "ALLOCATED" : "MIXED", "DRAIN");
                     default -> List.of(state(node).toUpperCase(Locale.ROOT));
                 });
-        if (!power(node).isEmpty()) {
-            states.add(power(node).toUpperCase(Locale.ROOT));
-        }
+        states.addAll(furtherFlags(row));
         return states;
+    }
+
+    private static List<String> furtherFlags(NodeRow row) {
+        List<String> flags = new ArrayList<>(row.isReserved() ? List.of("RESERVED") : List.of());
+        if (!power(row.first()).isEmpty()) {
+            flags.add(power(row.first()).toUpperCase(Locale.ROOT));
+        }
+        return flags;
     }
 
     private static boolean isAvailable(NodeLists.Entry entry) {
@@ -231,17 +238,24 @@ public final class NodeColumns {
     }
 
     private void status() {
-        add("T StateLong", "STATE", entry -> state(entry) + powerSuffix(entry));
-        add("t StateCompact", "STATE", entry -> shortState(entry) + powerSuffix(entry));
-        add(
+        columns.add(
+                "T StateLong",
+                "STATE",
+                row -> (row.isReserved() ? "reserved" : state(row.first())) + powerSuffix(row.first()));
+        columns.add(
+                "t StateCompact",
+                "STATE",
+                row -> (row.isReserved() ? "resv" : shortState(row.first())) + powerSuffix(row.first()));
+        columns.add(
                 "State",
                 "STATE",
-                entry -> (state(entry) + (power(entry).isEmpty() ? "" : "+" + power(entry))).toUpperCase(Locale.ROOT));
+                row -> state(row.first()).toUpperCase(Locale.ROOT)
+                        + furtherFlags(row).stream().map(flag -> "+" + flag).collect(Collectors.joining()));
         add("CPUAlloc", "CPU_ALLOC", NodeColumns::usedCpus);
-        add(
+        columns.add(
                 "StateComplete",
                 "STATECOMPLETE",
-                entry -> String.join("+", flags(entry)).toLowerCase(Locale.ROOT));
+                row -> String.join("+", flags(row)).toLowerCase(Locale.ROOT));
         columns.add("AllocTRES", "TRES", NodeColumns::allocatedTres);
         add(
                 "SlurmdStartTime",

@@ -2,19 +2,26 @@ package io.surestate.slurm.node;
 
 import com.google.common.base.Suppliers;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.HostReading;
+import io.surestate.api.v1.ListReservationsRequest;
 import io.surestate.api.v1.ListTelemetryRequest;
 import io.surestate.api.v1.ListTelemetryResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodesGrpc;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.client.SurestateException;
+import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Holds what the fields of nodes need beyond the nodes. It asks the servers only for what a field uses. Not thread-safe. */
 public final class NodeFacts {
@@ -23,12 +30,14 @@ public final class NodeFacts {
     private final Partitions partitions;
     private final Supplier<ClusterMeta> meta;
     private final Supplier<Map<String, HostReading>> readings;
+    private final Supplier<Set<String>> reserved;
 
-    public NodeFacts(Session session, Map<String, String> environment) {
+    public NodeFacts(Session session, Map<String, String> environment, long nowMillis) {
         this.environment = environment;
         partitions = Partitions.of(session);
         meta = Suppliers.memoize(() -> session.status().getMeta());
         readings = Suppliers.memoize(() -> readings(session));
+        reserved = Suppliers.memoize(() -> reservedNodes(session, nowMillis));
     }
 
     private static Map<String, HostReading> readings(Session session) {
@@ -44,12 +53,37 @@ public final class NodeFacts {
         return byNode;
     }
 
+    /** There are none if the servers are too old to have reservations, or the caller may not list them. */
+    private static Set<String> reservedNodes(Session session, long nowMillis) {
+        try {
+            return session
+                    .call(SchedulingGrpc.getListReservationsMethod(), ListReservationsRequest.getDefaultInstance())
+                    .getReservationsList()
+                    .stream()
+                    .filter(one -> ClusterRecords.isActive(one, nowMillis))
+                    .flatMap(one -> one.getNodesList().stream())
+                    .collect(Collectors.toSet());
+        } catch (SurestateException refused) {
+            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
+                    || refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+                return Set.of();
+            }
+            throw refused;
+        }
+    }
+
     public Partitions partitions() {
         return partitions;
     }
 
     public String clusterName() {
         return ClusterName.of(meta.get(), environment);
+    }
+
+    /** Returns whether a node is idle, and in a reservation that has begun. */
+    public boolean isReserved(NodeLists.Entry entry) {
+        return NodeColumns.state(entry).equals("idle")
+                && reserved.get().contains(entry.node().getName());
     }
 
     SlurmMode mode() {

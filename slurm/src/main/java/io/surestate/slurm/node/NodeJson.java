@@ -61,7 +61,7 @@ public final class NodeJson {
         row.reading()
                 .ifPresent(host ->
                         json.put("architecture", host.getArchitecture()).put("cpu_load", host.getLoadHundredths()));
-        return json.put("state", NodeColumns.flags(entry))
+        return json.put("state", NodeColumns.flags(row))
                 .put(
                         "alloc_idle_cpus",
                         amounts("CPUs").getSum() - amounts("CPUAlloc").getSum())
@@ -93,7 +93,7 @@ public final class NodeJson {
         if (load.getCount() > 0) {
             json.put("cpus/load/minimum", load.getMin()).put("cpus/load/maximum", load.getMax());
         }
-        return json.put("node/state", NodeColumns.flags(first))
+        return json.put("node/state", NodeColumns.flags(row))
                 .put("nodes/nodes", each("NodeName"))
                 .put("nodes/hostnames", each("NodeHost"))
                 .put("nodes/addresses", each("NodeAddr"))

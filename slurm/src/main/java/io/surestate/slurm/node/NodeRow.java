@@ -20,6 +20,10 @@ public record NodeRow(List<NodeLists.Entry> nodes, NodeFacts facts) {
         return facts.reading(first().node());
     }
 
+    boolean isReserved() {
+        return facts.isReserved(first());
+    }
+
     public NodeLists.Entry first() {
         return nodes.get(0);
     }

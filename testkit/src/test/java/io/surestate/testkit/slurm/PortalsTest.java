@@ -87,6 +87,11 @@ class PortalsTest extends TwoNodeSlurm {
                 scontrol show reservation
                 echo 'reservation: {name: work, nodes: [n1], start: "2099-01-04T08:00:00Z", duration: 2h}' | admin ssctl apply -f - >&2
                 TZ=UTC scontrol -o show reservation work
+                admin ssctl reservation create begun --nodes n2 --duration 1h >&2
+                sinfo -h -t idle -o '%t %T %N'
+                sinfo -h -t resv -o %N
+                scontrol show node n2 | grep -o 'State=[A-Z+]*'
+                admin ssctl reservation delete begun >&2
                 """))
                 .containsExactly(
                         "PERMISSION_DENIED",
@@ -100,6 +105,10 @@ class PortalsTest extends TwoNodeSlurm {
                         "Slurmctld(primary) at s1 is UP",
                         "No reservations in the system",
                         "ReservationName=work StartTime=2099-01-04T08:00:00 EndTime=2099-01-04T10:00:00 Duration=02:00:00 Nodes=n1 "
-                                + "NodeCnt=1 PartitionName=(null) Flags=MAINT,SPEC_NODES Users=(null) Accounts=(null) State=INACTIVE");
+                                + "NodeCnt=1 PartitionName=(null) Flags=MAINT,SPEC_NODES Users=(null) Accounts=(null) State=INACTIVE",
+                        "idle idle n1",
+                        "resv reserved n2",
+                        "n2",
+                        "State=IDLE+RESERVED");
     }
 }
