@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.api.JobNumbers;
 import io.surestate.testkit.browser.Browser;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
@@ -11,6 +12,8 @@ import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -108,6 +111,37 @@ class ConsoleOperationsTest {
         browser.awaitText("#alerts", "Warning Cordoned fake-00015 " + MARKUP);
         browser.awaitText(".columns", "large speech 72", "vision");
         browser.screenshot("overview");
+    }
+
+    @Test
+    void reservedDevicesAreNotFreeAndLeadToTheirReservation() throws IOException {
+        api.post(
+                        "/v1/resources:apply",
+                        "{'resources': [{'reservation': {'name': 'firmware', 'nodes': ['fake-00012', 'fake-00013', 'fake-00014'], 'start': '%s', 'duration': '1h'}}]}"
+                                .formatted(Instant.now().truncatedTo(ChronoUnit.SECONDS)))
+                .json(200);
+        try {
+            browser.follow("Fabric");
+            browser.awaitText("#domains", "rack=fake-rack-0 128 96 24 8 0 None firmware");
+            browser.awaitText(".legend", "Reserved 24", "Out of service 8");
+            assertThat(browser.text(".legend")).doesNotContain("Free");
+            browser.screenshot("domains");
+            browser.follow("firmware");
+            browser.awaitText("main", "firmware Active", "3: fake-00012");
+        } finally {
+            api.post("/v1/resources:delete", "{'resources': [{'kind': 'reservation', 'name': 'firmware'}]}")
+                    .json(200);
+        }
+    }
+
+    @Test
+    void aJobShowsItsDomainsAndItsSlurmNumber() {
+        String uid =
+                api.get("/v1/jobs/resnet?tenant=vision").json(200).get("uid").asText();
+        browser.follow("Jobs");
+        browser.follow("resnet");
+        browser.awaitText(
+                "main", "Slurm job id " + JobNumbers.of(uid) + " ", "Domains rack=fake-rack-0 (10 nodes) Split No");
     }
 
     @Test

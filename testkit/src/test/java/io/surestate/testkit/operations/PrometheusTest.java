@@ -117,7 +117,11 @@ class PrometheusTest {
                     await(query.asText()).atMost(PATIENCE).ignoreExceptions().until(() -> {
                         cluster.ssctl(admin, "job get missing");
                         cluster.ssctl(admin, "tenant set default --weight 1");
-                        return values(query.asText().replace("$__rate_interval", "1m")).stream()
+                        return values(query.asText()
+                                        .replace("$__rate_interval", "1m")
+                                        .replace("$level", "rack")
+                                        .replace("$domain", ".*"))
+                                .stream()
                                 .anyMatch(value -> !value.equals("NaN"));
                     });
                 }
@@ -130,6 +134,8 @@ class PrometheusTest {
                         .containsExactly("1");
                 assertThat(values("surestate_cluster_tenant_allocated{resource='cpu'}"))
                         .containsExactly("0.1");
+                assertThat(values("surestate_cluster_domain_devices{domain='rack=r1',state='used'}"))
+                        .containsExactly("1");
                 assertThat(values("surestate_cluster_tenant_jobs_pending")).containsExactly("1");
             } finally {
                 prometheus.destroyForcibly().waitFor();
@@ -141,7 +147,8 @@ class PrometheusTest {
         Path tools = Files.createDirectory(directory.resolve("tools"));
         assertThat(Files.writeString(tools.resolve("nvidia-smi"), GPU).toFile().setExecutable(true))
                 .isTrue();
-        agents.addAgentConfig("n", "address: 127.0.0.1\nmetrics: 127.0.0.1:" + metricsPort);
+        agents.addAgentConfig(
+                "n", "domains: [{level: rack, name: r1}]\naddress: 127.0.0.1\nmetrics: 127.0.0.1:" + metricsPort);
         agents.startAgentWithTools("n", tools);
     }
 

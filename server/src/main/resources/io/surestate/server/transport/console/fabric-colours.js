@@ -8,8 +8,11 @@ const NEUTRAL = {
   'Several owners': 'shared',
   'Other tenants': 'other',
   'Partly other tenants': 'partial',
+  'On a full node': 'full',
+  'Reserved': 'reserved',
   'Free': 'free',
-  'Unschedulable': 'unavailable',
+  'Idle CPU-only node': 'free',
+  'Out of service': 'unavailable',
   'Not known yet': 'unknown',
   'No reading': 'unknown',
 };

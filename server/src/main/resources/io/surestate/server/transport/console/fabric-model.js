@@ -1,4 +1,4 @@
-import { pages } from './api.js';
+import { get, pages } from './api.js';
 import { sentence, sum } from './format.js';
 
 /** @typedef {import('./fabric-layout.js').Cell} Cell */
@@ -9,6 +9,14 @@ export const shareOf = (allocation, ordinal) =>
   allocation.claim?.devices?.find((share) => share.ordinal === ordinal)?.milli ?? 0;
 const occupies = (allocation) => allocation.state !== 'NOMINATED';
 
+/** The legend's label and an explanation, for each cause that withholds a node's unallocated devices. */
+const WITHHELD = {
+  OUT_OF_SERVICE: { label: 'Out of service' },
+  FULL: { label: 'On a full node', reason: 'All cores or all memory of the node are allocated' },
+  RESERVATION: { label: 'Reserved', reason: 'In an advance reservation' },
+  PREALLOCATION: { label: 'Reserved', reason: 'Kept for a recurring job' },
+  BACKFILL: { label: 'Reserved', reason: 'Kept for the first waiting job' },
+};
 const NONE = [];
 const holderCache = new WeakMap();
 
@@ -31,6 +39,7 @@ export class FabricModel {
   #readings = new Map();
   /** By node: how many allocations and devices other tenants hold. */
   #foreign = new Map();
+  #withheld = new Map();
 
   /** @param {import('./main.js').Context} context */
   constructor({ store, tenant }) {
@@ -68,7 +77,22 @@ export class FabricModel {
       }
     }
     const health = this.health(cell);
-    return health === 'Healthy' || health === 'Node warning' ? 'Free' : 'Unschedulable';
+    if (health !== 'Healthy' && health !== 'Node warning') return 'Out of service';
+    const nominated = this.store.allocationsOn(node.name).some((each) => !occupies(each) && shareOf(each, deviceOf(cell)?.ordinal));
+    const unused = node.devices.length ? 'Free' : 'Idle CPU-only node';
+    return this.withheld(node)?.label ?? (nominated ? 'Reserved' : unused);
+  }
+
+  /** @returns {{label: string, reason?: string} | undefined} why the leader counts none of the node's devices as free */
+  withheld(node) {
+    return this.#withheld.get(node.name);
+  }
+
+  /** @returns {Promise<object>} the leader's summary of the domains */
+  async loadTopology(signal) {
+    const topology = await get('topology', {}, signal);
+    this.#withheld = new Map(topology.withheld?.flatMap(({ cause, nodes }) => nodes.map((node) => [node, WITHHELD[cause]])));
+    return topology;
   }
 
   /** @returns {number | undefined} the free devices of a node that is shared with other tenants */

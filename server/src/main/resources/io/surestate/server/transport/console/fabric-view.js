@@ -2,6 +2,7 @@ import {
   choice, errorBox, facts, h, href, jobLink, labelled, link, nodeLink, note, ownerLink, panel, remember, spacer, swatch,
   toolbar, update,
 } from './dom.js';
+import { domainTable } from './domains.js';
 import { FabricCanvas, ZOOM_STEP } from './fabric-canvas.js';
 import { colourCells } from './fabric-colours.js';
 import { bounds, layOut } from './fabric-layout.js';
@@ -21,7 +22,9 @@ export function fabricView(context) {
   const gang = params.job && h('p', { id: 'gang' });
   const legend = h('ul', { className: 'legend' });
   const details = h('div', { id: 'selection', className: 'panel stack', ariaLive: 'polite' });
-  const [usageErrors, telemetryErrors] = [errorBox(), errorBox()];
+  const [usageErrors, telemetryErrors, topologyErrors] = [errorBox(), errorBox(), errorBox()];
+  const domains = domainTable();
+  const sums = h('div', { id: 'domains', hidden: true }, domains.element);
   const showSelection = () => update(details, describe(model, canvas.selected));
   const canvas = new FabricCanvas(signal, {
     onSelect: showSelection,
@@ -84,8 +87,16 @@ export function fabricView(context) {
     canvas.fit(() => canvas.layout.tiles.find((tile) => tile.name === cell.node.name));
   }
 
+  async function loadTopology() {
+    const topology = await model.loadTopology(signal);
+    sums.hidden = !topology.domains.length;
+    domains.show([topology.total, ...topology.domains]);
+    refresh();
+  }
+
   function start() {
     restart();
+    poll(POLL_MS, signal, topologyErrors, loadTopology);
     if (tenant) poll(POLL_MS, signal, usageErrors, () => model.loadOtherTenants(signal).then(refresh));
     if (params.node) find(params.node, params.device);
   }
@@ -108,10 +119,12 @@ export function fabricView(context) {
     gang,
     usageErrors,
     telemetryErrors,
+    topologyErrors,
     h('div', { className: 'fabric' }, canvas.element, h('aside', { className: 'stack' },
       panel(h('h2', {}, 'Legend'), legend, tenant && note('Use by other tenants is known per node, not per device.')),
       details)),
     note('Drag or Shift+arrows: pan · Wheel, + or −: zoom · 0: fit · Click or arrows: select · Enter: history'),
+    sums,
   ];
 }
 
@@ -162,7 +175,7 @@ function describe(model, cell) {
   const holders = model.holders(cell);
   const celsius = model.temperature(cell);
   const use = model.use(cell);
-  const problems = [quarantineOf(node, device), status.cordon, status, ...(status.conditions ?? [])];
+  const problems = [quarantineOf(node, device), status.cordon, status, !holders.length && model.withheld(node), ...(status.conditions ?? [])];
   const holder = (allocation) => h('div', {},
     ownerLink(allocation, model.store.ownerName(allocation)),
     ` (${allocation.tenant}, ${allocation.state.toLowerCase()})`);

@@ -31,11 +31,12 @@ export function duration(millis) {
   return parts.slice(first, first + (detail ? 2 : 1)).flat().join('');
 }
 
-/** The first clause of a reason. If that only counts the tasks that fit, the cause goes before it. */
+/** The first clause of a reason. If that only counts the tasks that fit, a budget goes before it, or the next clause after it. */
 export function headline(reason = '') {
   const [first, ...rest] = reason.replace(/^group main: /, '').split(/; |\. /);
-  const cause = rest.find((clause) => clause.startsWith('budget ')) ?? rest[0];
-  return cause && / tasks fit/.test(first) ? `${cause}; ${first}` : first;
+  if (!rest.length || !/ tasks fit/.test(first)) return first;
+  const budget = rest.find((clause) => clause.startsWith('budget '));
+  return budget ? `${budget}; ${first}` : `${first}; ${rest[0]}`;
 }
 
 /** Local time, as 2026-11-30 08:00:00. */

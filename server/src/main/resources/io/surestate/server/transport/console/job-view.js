@@ -51,7 +51,7 @@ export function jobView(context) {
     if (waits(job) && explanation.element.hidden) explanation.show({ reason: job.pendingReason, partial: true });
     const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
     const live = new Map(usage.tasks?.map((task) => [`${task.group}/${task.index}`, task.usage]));
-    update(warning, usage.warning);
+    update(warning, [usage.warning, ...(job.placement?.violations ?? [])].filter(Boolean).join('; '));
     const remote = job.status.routing?.dispatchId;
     const shown = job.tasks?.some((task) => task.node || task.state !== 'PENDING') ? job.tasks : [];
     tasks.show(shown.map((task) => ({ ...task, remote, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
@@ -86,6 +86,16 @@ function describeEnd({ signal, exitCode, reason }) {
   return reason ?? (signal ? `signal ${signal}` : `exit code ${exitCode}`);
 }
 
+/** Converts a uid as `JobNumbers` of the API does. */
+function slurmNumber(uid) {
+  const [index, ordinal] = uid.split('-').map((hex) => BigInt(`0x${hex}`));
+  return String(index + 100_000_000_001n * ordinal);
+}
+
+function describeSplit({ split, domains, fewestDomains }) {
+  return split ? `Yes, over ${domains.length} domains where ${fewestDomains} could hold it` : 'No';
+}
+
 function describe(job) {
   const { devices, cores } = requested(job);
   const quoted = (word) => (/^[\w./=:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
@@ -95,12 +105,15 @@ function describe(job) {
     'Region': job.status.routing?.region,
     'Sent by region': job.origin?.region,
     'Tenant': job.tenant,
+    'Slurm job id': job.element ? `${slurmNumber(job.element.arrayUid)}_${job.element.index ?? 0}` : slurmNumber(job.uid),
     'Service': job.replicaOf && [link(job.replicaOf.service, 'services'), `, version ${job.replicaOf.version}`],
     'Submitted': [time(job.created), job.principal && ` by ${job.principal}`],
     'Started': time(job.status.started),
     'Finished': time(job.status.finished),
     'Request': `${plural(taskCount(job), 'task')}, ${plural(devices, 'device')}, ${plural(cores, 'core')}`,
     'Tasks': tally(job.tasks ?? [], (task) => task.state),
+    'Domains': job.placement?.domains.map((domain) => h('div', {}, `${domain.path ?? 'None'} (${plural(domain.nodes, 'node')})`)),
+    'Split': job.placement?.fewestDomains && describeSplit(job.placement),
     'Class': job.class,
     'QOS': job.qos,
     'Time limit': job.timeLimit,

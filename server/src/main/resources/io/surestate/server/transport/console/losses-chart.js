@@ -14,6 +14,7 @@ const CAUSES = {
   SWITCHED_OFF: 'Switched off',
   HELD_BACK: 'Held back for a reservation or budget',
   FREE_WHILE_WAITING: 'Free while jobs waited',
+  FRAGMENTATION: '… of which fragmentation',
   NO_DEMAND: 'No demand',
   LOST_NODE: 'Waiting for a lost node',
 };
@@ -43,7 +44,8 @@ export function lossesChart() {
     poll(RELOAD_MS, signal, errors, async () => {
       const statement = await get('losses', { startMillis: Math.round(since(Date.now())), limit: NAMES_MAX }, signal);
       capacity = statement.capacityDeviceHours;
-      table.show(capacity ? statement.causes : []);
+      const withPart = (loss) => (loss.cause === 'FREE_WHILE_WAITING' && statement.fragmentation ? [loss, statement.fragmentation] : loss);
+      table.show(capacity ? statement.causes.flatMap(withPart) : []);
       update(caveat, statement.incomplete ? 'Some history of this period is missing, so its time has a wrong cause.' : '');
     });
   }

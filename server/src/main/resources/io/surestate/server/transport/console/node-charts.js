@@ -17,7 +17,8 @@ export function nodeCharts(spec, signal) {
     ['CPU load', percent, 1, ({ loadMilli = 0 }) => loadMilli / 1000],
     ['Memory used', bytes, quantity(spec.memory), ({ memoryUsed }) => quantity(memoryUsed)],
     ['Highest temperature', celsius, 100, (reading) => reading.temperatureCelsius],
-  ].map(([title, text, ceiling, read]) => ({ chart: new LiveChart(title, text, ceiling || 1, signal), read }));
+    spec.nics?.some((nic) => nic.speed) && ['Busiest network interface', percent, 1, ({ networkMilli = 0 }) => networkMilli / 1000],
+  ].filter(Boolean).map(([title, text, ceiling, read]) => ({ chart: new LiveChart(title, text, ceiling || 1, signal), read }));
   return {
     element: h('div', { className: 'charts' }, charts.map(({ chart }) => chart.element)),
     add: (reading) => charts.forEach(({ chart, read }) => chart.add(reading && read(reading))),

@@ -47,6 +47,13 @@ export function nodeView(context) {
     'CPU cores': numeric((allocation) => claimed(allocation).cores),
     'Age': keyed((allocation) => -Date.parse(allocation.created), (allocation) => age(allocation.created)),
   }, 'No allocation that you can see is on this node.');
+  const network = new Table({
+    'Interface': (nic) => nic.name,
+    'Speed': (nic) => nic.speed,
+    'RDMA': (nic) => (nic.rdma ? 'Yes' : 'No'),
+    'NUMA node': numeric((nic) => (nic.numaNode < 0 ? undefined : nic.numaNode)),
+    'Offloads': (nic) => nic.capabilities?.join(', '),
+  }, 'The node reports no network interface.');
   const telemetry = section('Telemetry since this page was opened');
   let charts;
 
@@ -57,6 +64,7 @@ export function nodeView(context) {
       && nodeActions(node).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
     update(overview, describe(node));
     conditions.show(conditionsOf(node.status));
+    network.show(node.spec?.nics ?? []);
     allocations.show(store.allocationsOn(node.name));
     const { nodes: [latest] } = node.status.state === 'READY' ? await get('telemetry', { node: node.name }, signal) : { nodes: [] };
     if (!charts) telemetry.append((charts = nodeCharts(node.spec ?? {}, signal)).element);
@@ -70,7 +78,7 @@ export function nodeView(context) {
   poll(POLL_MS, signal, errors, load);
   return [
     toolbar(params.node ?? 'Node', state, spacer(), actions), errors, overview, section('Conditions', conditions.element),
-    telemetry, section('Devices', devices.element), section('Allocations', allocations.element),
+    telemetry, section('Devices', devices.element), section('Network', network.element), section('Allocations', allocations.element),
   ];
 }
 
@@ -91,6 +99,9 @@ function describe(node) {
   return facts({
     'Allocated': [part(devices, count, 'devices'), part(cores, count, 'cores'), part(memory, bytes, 'of memory')].filter(Boolean).join(', '),
     'Domain': spec.domains?.map(({ level, name }) => `${level} ${name}`).join(', '),
+    'Address': spec.address ?? spec.hostname,
+    'Device links': [...Map.groupBy(spec.links ?? [], ({ type, bandwidth }) => [type, bandwidth].filter(Boolean).join(' at '))]
+      .map(([kind, links]) => `${count(links.length)} × ${kind}`).join(', '),
     'Pool': spec.pool,
     'Agent': status.agentVersion && [status.agentVersion, ', registered ', age(status.registered), ' ago'],
     'Labels': Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),

@@ -1,5 +1,6 @@
 import { get } from './api.js';
-import { age, errorBox, jobLink, link, note, toolbar, update } from './dom.js';
+import { age, errorBox, jobLink, link, note, section, toolbar, update } from './dom.js';
+import { reservationTable } from './domains.js';
 import { count, duration, plural } from './format.js';
 import { millis } from './quantity.js';
 import { requested } from './resources.js';
@@ -32,16 +33,19 @@ export function queueView({ store, signal }) {
   const errors = errorBox();
   const summary = note('Loading…');
   const table = new Table(queueColumns(store), 'No job is queued.');
+  const reservations = reservationTable();
   poll(POLL_MS, signal, errors, async () => {
     const queue = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
     const jobs = entriesOf(queue);
     const waiting = queue.pendingJobs + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);
     update(summary, plural(waiting, 'job'), jobs.length < waiting && `; the first ${count(jobs.length)} are shown`);
+    reservations.show((await get('reservations', {}, signal)).reservations);
   });
   return [
     toolbar('Queue', summary), errors, table.element,
     note('Expected starts assume predicted run times and no new jobs. Jobs that are held or wait for other jobs are not queued; ',
       link('see all waiting jobs', 'jobs', { show: 'waiting' }), '.'),
+    section('Reservations', reservations.element),
   ];
 }
