@@ -80,14 +80,14 @@ public final class AmdSmiJson {
                         .map(errors -> "uncorrectable errors: " + errors));
     }
 
-    /** Reads {@code bad-pages}, which has a list of pages or a text under each key, and returns the faults likewise. */
+    /** Reads {@code bad-pages}, which has a list of pages, one page or a text under each key, and returns the faults likewise. */
     public static Map<Integer, String> badPages(HardwareSource source) {
         return byGpu(
                 source,
-                gpu -> gpu.path("un_res").has(0)
+                gpu -> !gpu.path("un_res").isEmpty()
                         ? Optional.of("a bad page cannot be retired")
                         : Optional.of("a page is to be retired")
-                                .filter(any -> gpu.path("pending").has(0)));
+                                .filter(any -> !gpu.path("pending").isEmpty()));
     }
 
     /** Reads {@code metric --throttle}, and returns the warnings likewise. Running at the power limit is normal. */

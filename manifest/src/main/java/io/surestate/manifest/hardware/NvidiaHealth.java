@@ -62,16 +62,18 @@ final class NvidiaHealth {
 
     /** Since the driver was loaded or the GPU reset. */
     private static Optional<String> uncorrected(XmlElement of, String period) {
-        long errors = errors(of, period, "_uncorrectable");
+        long errors = errors(of, period, "_uncorrectable", "double_bit");
         return errors > 0 ? Optional.of("uncorrectable memory errors: " + errors) : Optional.empty();
     }
 
-    private static long errors(XmlElement of, String period, String kind) {
+    /** GPUs before Turing have their counts in a group with a total. */
+    private static long errors(XmlElement of, String period, String kind, String group) {
         return of.first("ecc_errors").stream()
                 .flatMap(errors -> errors.all(period))
                 .flatMap(counts -> counts.children().stream())
-                .filter(count -> count.name().contains(kind))
-                .mapToLong(count -> TelemetryValues.amount(count.text()))
+                .filter(count -> count.name().contains(kind) || count.name().equals(group))
+                .mapToLong(count -> TelemetryValues.amount(
+                        count.first("total").orElse(count).text()))
                 .sum();
     }
 
@@ -94,8 +96,8 @@ final class NvidiaHealth {
                 .setPowerWatts(power(gpu, "instant_power_draw", "average_power_draw", "power_draw"))
                 .setPowerLimitWatts(power(gpu, "current_power_limit", "power_limit"))
                 .setClockMhz(TelemetryValues.whole(gpu.textAt("clocks", "sm_clock")))
-                .setEccCorrected(errors(gpu, "volatile", "_correctable"))
-                .setEccUncorrected(errors(gpu, "volatile", "_uncorrectable"))
+                .setEccCorrected(errors(gpu, "volatile", "_correctable", "single_bit"))
+                .setEccUncorrected(errors(gpu, "volatile", "_uncorrectable", "double_bit"))
                 .setLinkBitsPerSecond((TelemetryValues.amount(gpu.textAt("pci", "tx_util"))
                                 + TelemetryValues.amount(gpu.textAt("pci", "rx_util")))
                         * BITS_PER_KB)

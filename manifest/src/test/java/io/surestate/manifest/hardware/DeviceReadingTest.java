@@ -6,6 +6,7 @@ import static org.assertj.core.groups.Tuple.tuple;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,8 @@ class DeviceReadingTest {
     @ParameterizedTest
     @CsvSource({
         "<dram_uncorrectable>0, <dram_uncorrectable>4, uncorrectable memory errors: 4",
+        "<volatile>, <volatile><single_bit><total>7</total></single_bit><double_bit><device_memory>2</device_memory>"
+                + "<cbu>N/A</cbu><total>2</total></double_bit>, uncorrectable memory errors: 2",
         "<pending_retirement>No, <pending_retirement>Yes, a page is to be retired",
         "<remapped_row_pending>No, <remapped_row_pending>Yes, a row is to be remapped",
         "<remapped_row_failure>No, <remapped_row_failure>Yes, row remapping failed",
@@ -232,5 +235,14 @@ class DeviceReadingTest {
             assertThat(read.get(0).telemetry().hasMemoryBandwidthMilli()).isEqualTo(present);
             assertThat(read.get(0).telemetry().getMemoryBandwidthMilli()).isEqualTo(milli);
         }
+    }
+
+    @Test
+    void amdSmiPrintsASingleBadPageWithoutAList() {
+        String pages = """
+                [{"un_res": {"page_address": 1}}, {"pending": {"page_address": 1}}, {"un_res": [], "pending": "N/A"}]
+                """;
+        assertThat(AmdSmiJson.badPages(new HardwareSource("amd-smi", pages, "")))
+                .isEqualTo(Map.of(0, "a bad page cannot be retired", 1, "a page is to be retired"));
     }
 }
