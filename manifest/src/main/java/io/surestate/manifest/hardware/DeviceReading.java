@@ -17,6 +17,7 @@ public record DeviceReading(
     /**
      * An Ascend NPU in the options {@code -i} and {@code -c} of {@code npu-smi}.
      *
+     * @param chip is empty if the tool has no {@code -c}
      * @param deviceId the N of {@code /dev/davinciN}
      */
     public record Chip(String card, String chip, int deviceId) {}

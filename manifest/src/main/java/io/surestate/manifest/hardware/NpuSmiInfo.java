@@ -114,12 +114,16 @@ final class NpuSmiInfo implements HardwareReader {
                         .setMemoryUsedBytes(TelemetryValues.amount(last.group(1)) << BYTES_SHIFT)
                         .build(),
                 DeviceReading.Fabric.NONE,
-                Optional.of(new DeviceReading.Chip(named.group(1), chipNumber(below.get(0)), Integer.parseInt(number))),
+                Optional.of(new DeviceReading.Chip(
+                        named.group(1), chipNumber(named.group(2), below.get(0)), Integer.parseInt(number))),
                 health.equals("Warning") ? "its health is Warning; see npu-smi info -t health" : ""));
     }
 
-    /** The cell is empty where a card has one chip only. */
-    private static String chipNumber(String chipCell) {
+    /** The cell is empty where a card has one chip only. The Ascend 950 has no chip numbers. */
+    private static String chipNumber(String model, String chipCell) {
+        if (model.matches("(Ascend)?950.*")) {
+            return "";
+        }
         String first = chipCell.split("\\s+", 2)[0];
         return first.matches("[0-9]{1,4}") ? first : "0";
     }

@@ -175,7 +175,7 @@ public final class AgentCore implements AgentLink.Events {
         reportedTelemetry = 0;
         link.open(stream, this);
         Hello.Builder hello = identity.hello()
-                .setSpec(now.spec())
+                .setSpec(now.forServers())
                 .addAllDevices(now.unhealthy())
                 .addAllInventory(inventory);
         if (now.conditions().getConditionsCount() > 0) {

@@ -1,5 +1,6 @@
 package io.surestate.agent.core;
 
+import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.NodeConditionList;
@@ -30,8 +31,15 @@ public record NodeSnapshot(NodeSpec spec, Map<Integer, String> faults, NodeCondi
         return spec.equals(other.spec) || shape().equals(other.shape());
     }
 
+    /** Returns the spec without the devices' variables, which stay on the node. */
+    NodeSpec forServers() {
+        NodeSpec.Builder sent = spec.toBuilder();
+        sent.getDevicesBuilderList().forEach(Device.Builder::clearEnv);
+        return sent.build();
+    }
+
     private NodeSpec shape() {
-        NodeSpec.Builder shape = spec.toBuilder();
+        NodeSpec.Builder shape = forServers().toBuilder();
         shape.getDevicesBuilderList().forEach(device -> device.clearHealth());
         return shape.build();
     }

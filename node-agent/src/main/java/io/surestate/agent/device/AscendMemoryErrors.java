@@ -1,6 +1,5 @@
 package io.surestate.agent.device;
 
-import io.surestate.daemon.Program;
 import io.surestate.manifest.hardware.DeviceReading;
 import java.util.HashMap;
 import java.util.List;
@@ -12,12 +11,12 @@ final class AscendMemoryErrors {
     private static final Pattern UNCORRECTED =
             Pattern.compile("(?m)^\\s*(?:HBM|DDR) Double Bit Error Count\\s*:\\s*(\\d{1,10})\\s*$");
 
-    private final Program program;
+    private final NpuSmi tool;
     private final Map<DeviceReading.Chip, Long> errors = new HashMap<>();
     private int turn;
 
-    AscendMemoryErrors(Program program) {
-        this.program = program;
+    AscendMemoryErrors(NpuSmi tool) {
+        this.tool = tool;
     }
 
     List<DeviceReading> addTo(List<DeviceReading> readings) {
@@ -38,8 +37,7 @@ final class AscendMemoryErrors {
     }
 
     private void ask(DeviceReading.Chip chip) {
-        String text = SmiSource.printed(program.run(List.of("info", "-t", "ecc", "-i", chip.card(), "-c", chip.chip())))
-                .text();
+        String text = SmiSource.printed(tool.query("ecc", chip)).text();
         UNCORRECTED
                 .matcher(text)
                 .results()

@@ -1,5 +1,6 @@
 package io.surestate.agent.device;
 
+import io.surestate.agent.environment.AscendChips;
 import io.surestate.api.Supernodes;
 import io.surestate.api.v1.HcclDevice;
 import io.surestate.api.v1.NodeSpec;
@@ -11,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,20 +33,23 @@ final class AscendSource implements DeviceSource {
     private static final Pattern ADDRESS =
             Pattern.compile("(?m)^\\s*address_(\\d{1,4})\\s*=\\s*([0-9a-fA-F.:]{2,45})\\s*$");
 
-    private final Program program;
+    private static final Pattern SHARED = Pattern.compile("Device-share Status\\s*:\\s*True");
+
+    private final NpuSmi tool;
     private final DeviceSource npus;
     private final AscendMemoryErrors memory;
     private final Path hccnConf;
     /** Only the fields of the SuperPoD. */
     private final Map<DeviceReading.Chip, HcclDevice> members = new HashMap<>();
 
+    private final Set<DeviceReading.Chip> shared = new HashSet<>();
     private List<DeviceReading.Chip> queried = List.of();
     private int pollsSinceQuery;
 
     AscendSource(Program.Bounds bounds, KernelView kernel, Path hccnConf) {
-        this.program = new Program("npu-smi", bounds);
-        this.npus = new SmiSource(SmiSource.Tool.ASCEND, program, kernel);
-        this.memory = new AscendMemoryErrors(program);
+        this.tool = new NpuSmi(new Program("npu-smi", bounds));
+        this.npus = new SmiSource(SmiSource.Tool.ASCEND, tool.program(), kernel);
+        this.memory = new AscendMemoryErrors(tool);
         this.hccnConf = hccnConf;
     }
 
@@ -58,7 +64,7 @@ final class AscendSource implements DeviceSource {
         if (!(finding instanceof Found found)) {
             return finding;
         }
-        learnSuperPod(found.readings().stream()
+        queryChips(found.readings().stream()
                 .flatMap(reading -> reading.chip().stream())
                 .toList());
         Map<Integer, String> addresses = addresses();
@@ -66,6 +72,7 @@ final class AscendSource implements DeviceSource {
         for (DeviceReading reading : found.readings()) {
             reading.chip()
                     .ifPresent(chip -> spec.getDevicesBuilder(reading.ordinal())
+                            .addAllCapabilities(shared.contains(chip) ? List.of(AscendChips.SHARED) : List.of())
                             .setHccl(members.getOrDefault(chip, HcclDevice.getDefaultInstance()).toBuilder()
                                     .setDeviceId(chip.deviceId())
                                     .setDeviceIp(addresses.getOrDefault(chip.deviceId(), ""))));
@@ -80,8 +87,8 @@ final class AscendSource implements DeviceSource {
         return new Found(spec.build(), memory.addTo(found.readings()), found.trouble());
     }
 
-    /** Each chip takes a call, so all are asked only when they change, and those without an answer again from time to time. */
-    private void learnSuperPod(List<DeviceReading.Chip> chips) {
+    /** Each chip takes calls of its own, so they are asked only when they change, and from time to time. */
+    private void queryChips(List<DeviceReading.Chip> chips) {
         if (!chips.equals(queried)) {
             queried = chips;
             members.keySet().retainAll(chips);
@@ -90,26 +97,47 @@ final class AscendSource implements DeviceSource {
         }
         pollsSinceQuery = 0;
         for (DeviceReading.Chip chip : chips) {
-            if (members.containsKey(chip)) {
-                continue;
-            }
-            Program.Result result =
-                    program.run(List.of("info", "-t", "spod-info", "-i", chip.card(), "-c", chip.chip()));
-            if (result instanceof Program.Failed failed && failed.timedOut()) {
+            if ((!members.containsKey(chip) && !learnSuperPod(chip)) || !learnSharing(chip)) {
                 return;
             }
-            String text = SmiSource.printed(result).text();
-            Matcher pod = POD.matcher(text);
-            Matcher sdid = SDID.matcher(text);
-            if (pod.find()) {
-                members.put(
-                        chip,
-                        HcclDevice.newBuilder()
-                                .setSuperPodId(pod.group(1))
-                                .setSuperDeviceId(sdid.find() ? sdid.group(1) : "")
-                                .build());
+        }
+    }
+
+    /** Returns whether the tool has answered in time. */
+    private boolean learnSuperPod(DeviceReading.Chip chip) {
+        Program.Result result = tool.query("spod-info", chip);
+        if (timedOut(result)) {
+            return false;
+        }
+        String text = SmiSource.printed(result).text();
+        Matcher pod = POD.matcher(text);
+        Matcher sdid = SDID.matcher(text);
+        if (pod.find()) {
+            members.put(
+                    chip,
+                    HcclDevice.newBuilder()
+                            .setSuperPodId(pod.group(1))
+                            .setSuperDeviceId(sdid.find() ? sdid.group(1) : "")
+                            .build());
+        }
+        return true;
+    }
+
+    /** Returns whether the tool has answered in time. A failed query leaves the last answer. */
+    private boolean learnSharing(DeviceReading.Chip chip) {
+        Program.Result result = tool.query("device-share", chip);
+        if (result instanceof Program.Output output) {
+            if (SHARED.matcher(output.text()).find()) {
+                shared.add(chip);
+            } else {
+                shared.remove(chip);
             }
         }
+        return !timedOut(result);
+    }
+
+    private static boolean timedOut(Program.Result result) {
+        return result instanceof Program.Failed failed && failed.timedOut();
     }
 
     /** By device id. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** An executable of the operator's that prints a {@link DeviceListing} as JSON. Not thread-safe. */
@@ -63,7 +64,9 @@ public final class PluginSource implements DeviceSource {
 
     private Finding found(DeviceListing listing) {
         NodeSpec part = NodeSpec.newBuilder()
-                .addAllDevices(listing.getDevicesList())
+                .addAllDevices(listing.getDevicesList().stream()
+                        .map(PluginRules::withValidFiles)
+                        .toList())
                 .addAllLinks(listing.getLinksList())
                 .addAllNics(listing.getNicsList())
                 .addAllDomains(listing.getDomainsList())
@@ -71,13 +74,24 @@ public final class PluginSource implements DeviceSource {
                 .addAllCountables(listing.getCountablesList())
                 .build();
         Optional<String> problem = NodeRules.problem(part)
+                .or(() -> first(listing, PluginRules::envProblem))
                 .or(() -> part.getDevicesList().stream()
                         .filter(device -> device.getHardwareId().isBlank())
                         .map(device -> "devices[" + device.getOrdinal()
                                 + "].hardwareId: \"\" (expected: what tells this " + "device from all others)")
                         .findFirst());
+        String trouble = first(listing, PluginRules::fileProblem)
+                .map(message -> path + ": " + message)
+                .orElseGet(() -> strayFault(listing));
         return problem.<Finding>map(message -> new Failed(path + ": " + message))
-                .orElseGet(() -> new Found(part, readings(part, listing), strayFault(listing)));
+                .orElseGet(() -> new Found(part, readings(part, listing), trouble));
+    }
+
+    private static Optional<String> first(DeviceListing listing, Function<Device, Optional<String>> problem) {
+        return listing.getDevicesList().stream()
+                .map(problem)
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     private String strayFault(DeviceListing listing) {

@@ -19,26 +19,29 @@ import java.util.stream.Collectors;
 /**
  * Which of a node's devices a task may see. Immutable.
  *
- * @param devices that it holds, ascending by ordinal
+ * @param devices that it holds, in the order of their slots
  * @param visible that the vendors' runtimes list, in their order
  * @param files what is opened to use them
  * @param deniedFiles what is opened to use the node's others
- * @param vendors of all accelerators of the node
+ * @param ofNode has all devices of the node
+ * @param chipConfinement applies to Ascend's chips, whose driver has rules of its own
  */
 public record GrantedDevices(
         List<Device> devices,
         List<Device> visible,
         NavigableSet<String> files,
         NavigableSet<String> deniedFiles,
-        Set<String> vendors,
-        Confinement confinement) {
+        List<Device> ofNode,
+        Confinement confinement,
+        Confinement chipConfinement) {
     public static GrantedDevices of(Claim claim, NodeSpec node) {
         Set<Integer> held =
                 claim.getDevicesList().stream().map(DeviceShare::getOrdinal).collect(Collectors.toSet());
         List<Device> devices = new ArrayList<>();
         NavigableSet<String> files = new TreeSet<>();
         NavigableSet<String> denied = new TreeSet<>();
-        for (Device device : node.getDevicesList()) {
+        List<Device> ofNode = VisibleDevices.inSlotOrder(node.getDevicesList());
+        for (Device device : ofNode) {
             boolean granted = held.contains(device.getOrdinal());
             (granted ? files : denied).addAll(device.getFilesList());
             if (granted) {
@@ -51,7 +54,8 @@ public record GrantedDevices(
                 List.copyOf(devices),
                 Collections.unmodifiableNavigableSet(files),
                 Collections.unmodifiableNavigableSet(denied),
-                node.getDevicesList().stream().map(Device::getVendor).collect(Collectors.toSet()),
+                ofNode,
+                Confinement.NONE,
                 Confinement.NONE);
     }
 
@@ -60,16 +64,17 @@ public record GrantedDevices(
      * (https://github.com/open-mpi/ompi/issues/11949, https://github.com/NVIDIA/nccl/issues/1066), but from CUDA 10.1 on it need not be
      * in CUDA_VISIBLE_DEVICES (NCCL, src/transport/p2p.cc, p2pCanConnect).
      */
-    public GrantedDevices sharedWithPeers(DesiredTask task, NodeSpec node) {
+    public GrantedDevices sharedWithPeers(DesiredTask task) {
         List<Device> shared = task.getDevicePeersList().stream()
-                .flatMap(peer -> node.getDevicesList().stream()
-                        .filter(device -> peer.getOrdinalsList().contains(device.getOrdinal())))
+                .flatMap(peer ->
+                        ofNode.stream().filter(device -> peer.getOrdinalsList().contains(device.getOrdinal())))
                 .toList();
         if (shared.isEmpty()) {
             return this;
         }
         boolean all = task.getGroup().getDeviceSharing() == DeviceSharing.DEVICE_SHARING_ALL;
-        return new GrantedDevices(devices, all ? shared : devices, files, deniedFiles, vendors, confinement)
+        return new GrantedDevices(
+                        devices, all ? shared : devices, files, deniedFiles, ofNode, confinement, chipConfinement)
                 .withFiles(
                         shared.stream()
                                 .flatMap(device -> device.getFilesList().stream())
@@ -89,24 +94,55 @@ public record GrantedDevices(
                 visible,
                 Collections.unmodifiableNavigableSet(allowed),
                 Collections.unmodifiableNavigableSet(denied),
-                vendors,
-                confinement);
+                ofNode,
+                confinement,
+                chipConfinement);
     }
 
     /** Grants one of these alternatives, and denies the others even if they were granted. */
     public GrantedDevices withOnly(String granted, Collection<String> alternatives) {
         NavigableSet<String> kept = new TreeSet<>(files);
         kept.removeAll(Set.copyOf(alternatives));
-        return new GrantedDevices(devices, visible, kept, deniedFiles, vendors, confinement)
+        return new GrantedDevices(devices, visible, kept, deniedFiles, ofNode, confinement, chipConfinement)
                 .withFiles(List.of(granted), alternatives);
     }
 
     public GrantedDevices confinedBy(Confinement means) {
-        return new GrantedDevices(devices, visible, files, deniedFiles, vendors, means);
+        return new GrantedDevices(devices, visible, files, deniedFiles, ofNode, means, means);
+    }
+
+    public GrantedDevices withChipsConfinedBy(Confinement means) {
+        return new GrantedDevices(devices, visible, files, deniedFiles, ofNode, confinement, means);
+    }
+
+    /** Takes back those of the peers' chips that only one mount namespace can open. */
+    public GrantedDevices withoutExclusiveChipsOfPeers() {
+        List<Device> others = ofNode.stream()
+                .filter(device -> AscendChips.isExclusive(device) && !devices.contains(device))
+                .toList();
+        NavigableSet<String> kept = new TreeSet<>(files);
+        AscendChips.files(others).forEach(kept::remove);
+        List<Device> seen =
+                visible.stream().filter(device -> !others.contains(device)).toList();
+        return new GrantedDevices(devices, seen, kept, deniedFiles, ofNode, confinement, chipConfinement)
+                .withFiles(AscendChips.files(devices), AscendChips.files(others));
+    }
+
+    Set<String> vendors() {
+        return ofNode.stream().map(Device::getVendor).collect(Collectors.toSet());
+    }
+
+    /** Lists the ordinals of the devices that the task holds, in the order of the vendors' variables. */
+    public String ordinals() {
+        return devices.stream()
+                .map(device -> Integer.toString(device.getOrdinal()))
+                .collect(Collectors.joining(","));
     }
 
     /** What the vendors' libraries read to see these devices only. */
     public Map<String, String> environment() {
-        return VisibleDevices.environment(this);
+        Map<String, String> all = DeviceVariables.of(this);
+        all.putAll(VisibleDevices.environment(this));
+        return all;
     }
 }

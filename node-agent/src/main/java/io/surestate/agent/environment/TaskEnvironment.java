@@ -73,6 +73,7 @@ public final class TaskEnvironment {
                     Long.toString(task.getCheckpoint().getIntervalMillis()));
         });
         env.putAll(devices.environment());
+        env.putAll(DeviceVariables.forSteps(devices));
         env.put(ProcessTable.TOKEN, token);
         return env;
     }

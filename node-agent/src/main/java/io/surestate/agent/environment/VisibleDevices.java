@@ -1,6 +1,8 @@
 package io.surestate.agent.environment;
 
 import io.surestate.api.v1.Device;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +19,6 @@ public final class VisibleDevices {
     public static final String NVIDIA = "NVIDIA";
     private static final String AMD = "AMD";
     public static final String HUAWEI = "Huawei";
-    private static final Pattern DAVINCI = Pattern.compile("/dev/davinci(\\d{1,9})");
     private static final Pattern RENDER_NODE = Pattern.compile("/dev/dri/renderD(\\d{1,9})");
 
     private VisibleDevices() {}
@@ -39,7 +40,8 @@ public final class VisibleDevices {
                     join(
                             granted,
                             HUAWEI,
-                            device -> Integer.toString(number(device, DAVINCI).orElse(device.getOrdinal()))));
+                            device -> Integer.toString(
+                                    number(device, AscendChips.FILE).orElse(device.getOrdinal()))));
             env.put("ASCEND_RT_VISIBLE_DEVICES", join(granted, HUAWEI, device -> cann(granted, device)));
         }
         return env;
@@ -63,6 +65,26 @@ public final class VisibleDevices {
             }
         }
         return Map.of();
+    }
+
+    /**
+     * Sorts the devices of each known vendor as its runtime does. Ordinals would put a replacement last, whatever its slot.
+     *
+     * @param devices ascending by ordinal
+     */
+    static List<Device> inSlotOrder(List<Device> devices) {
+        List<Device> sorted = new ArrayList<>(devices);
+        Comparator<Device> byAddress = Comparator.comparing(Device::getPciAddress, String.CASE_INSENSITIVE_ORDER);
+        Comparator<Device> byChip =
+                Comparator.comparing(device -> number(device, AscendChips.FILE).orElse(0));
+        Map.of(NVIDIA, byAddress, AMD, byAddress, HUAWEI, byChip).forEach((vendor, order) -> {
+            var own = devices.stream()
+                    .filter(device -> device.getVendor().equals(vendor))
+                    .sorted(order)
+                    .iterator();
+            sorted.replaceAll(device -> device.getVendor().equals(vendor) ? own.next() : device);
+        });
+        return List.copyOf(sorted);
     }
 
     private static String join(GrantedDevices granted, String vendor, Function<Device, String> name) {
@@ -95,11 +117,11 @@ public final class VisibleDevices {
         return index(device, RENDER_NODE, accessible);
     }
 
-    /** A container numbers its chips from 0 (https://github.com/vllm-project/vllm-ascend/pull/16256). */
+    /** The driver numbers the chips that a task can open from 0 (uda_access.c of CANN's driver). */
     private static String cann(GrantedDevices granted, Device device) {
-        return granted.confinement() == Confinement.CONTAINER
-                ? index(device, DAVINCI, granted.files().stream())
-                : Integer.toString(number(device, DAVINCI).orElse(device.getOrdinal()));
+        return granted.chipConfinement() != Confinement.NONE
+                ? index(device, AscendChips.FILE, granted.files().stream())
+                : Integer.toString(number(device, AscendChips.FILE).orElse(device.getOrdinal()));
     }
 
     private static String id(Device device) {

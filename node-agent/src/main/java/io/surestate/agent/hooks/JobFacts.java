@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * What a prolog or epilog learns of its job, under Slurm's names too. Never the job's own variables: the hook has the agent's rights.
@@ -52,9 +51,7 @@ public record JobFacts(Supplier<NodeSpec> node, AccountLookups<Optional<Account>
         DesiredTask first = tasks.get(0);
         TaskRef ref = first.getAllocation().getTask();
         GrantedDevices devices = devices(tasks);
-        String ordinals = devices.devices().stream()
-                .map(device -> Integer.toString(device.getOrdinal()))
-                .collect(Collectors.joining(","));
+        String ordinals = devices.ordinals();
         Map<String, String> env = new TreeMap<>(devices.environment());
         env.put("SURESTATE_JOB", first.getJobName());
         env.put("SURESTATE_JOB_UID", ref.getJobUid());

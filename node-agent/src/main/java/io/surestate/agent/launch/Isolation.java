@@ -119,7 +119,7 @@ public record Isolation(
         NodeSpec spec = node.get();
         GrantedDevices granted = rdma.applyTo(
                         GrantedDevices.of(task.getAllocation().getClaim(), spec), task, spec)
-                .sharedWithPeers(task, spec);
+                .sharedWithPeers(task);
         return imex.applyTo(granted, task)
                 .confinedBy(task.getGroup().getImage().isEmpty() ? onHost : Confinement.CONTAINER);
     }

@@ -1,5 +1,6 @@
 package io.surestate.agent.launch;
 
+import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.oci.ContainerDrivers;
@@ -42,7 +43,9 @@ public record StepImages(DriverSettings settings, ContainerDrivers drivers, long
     Path describe(DesiredTask task, TaskDirectory directory, String image, BooleanSupplier taskIsOver)
             throws IOException {
         List<String> fields = new ArrayList<>(List.of("image " + image, "bytes-max " + bytesMax));
-        fields.addAll(DriverFields.of(drivers, settings.isolation().devices(task)));
+        GrantedDevices devices = settings.isolation().devices(task);
+        fields.addAll(DriverFields.of(drivers, devices));
+        fields.addAll(AscendAccess.stepFields(devices));
         try {
             if (!image.isEmpty()) {
                 fields.addAll(find(task, directory, image, taskIsOver)

@@ -124,7 +124,9 @@ public final class TaskStart {
             setup.check(checkpoints.get());
         }
         requireWanted(givenUp);
-        MpsLimits mps = MpsLimits.of(task, settings.isolation().devices(task), account, settings);
+        AscendAccess ascend = AscendAccess.of(task, found, settings);
+        GrantedDevices devices = ascend.devices();
+        MpsLimits mps = MpsLimits.of(task, devices, account, settings);
         if (sandbox.isPresent()) {
             sandbox.get().prepare(hostFiles(directory));
         } else {
@@ -159,10 +161,10 @@ public final class TaskStart {
                         sandbox.isPresent() ? Optional.empty() : account.map(Account::name),
                         control,
                         deviceFilter,
-                        mps.applyTo(
-                                environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
+                        mps.applyTo(environment(
+                                task, directory, home, checkpoints, devices, Map.of("USER", user, "LOGNAME", user))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps, launch.volumes()) : List.of())
-                : fromImage(launch, directory, checkpoints, mps, sandbox, user, found)
+                : fromImage(launch, directory, checkpoints, devices, mps, sandbox, user, found)
                         .with(copierFields(launch, directory, account, mps, sandbox));
         List<LaunchPlan.Field> ofStages = launch.instructions().stream()
                 .map(instruction -> new LaunchPlan.Field(instruction.kind(), instruction.value()))
@@ -176,6 +178,7 @@ public final class TaskStart {
                                 .or(() -> account)
                                 .map(own -> LaunchOptions.of(task, own))
                                 .orElse(List.of()))
+                        .with(ascend.fields())
                         .with(ofStages));
         DurableFiles.sync(settings.tasksDir());
         spawner.launch(directory, settings.incarnation());
@@ -231,6 +234,7 @@ public final class TaskStart {
             Launch launch,
             TaskDirectory directory,
             Optional<CheckpointDirectory> checkpoints,
+            GrantedDevices devices,
             MpsLimits mps,
             Optional<Sandbox> sandbox,
             String user,
@@ -260,9 +264,10 @@ public final class TaskStart {
                                         directory,
                                         directory.work().toString(),
                                         checkpoints,
+                                        devices,
                                         image)),
                                 directories,
-                                settings.isolation().devices(task),
+                                devices,
                                 settings.isolation().containerCgroup(task),
                                 pins,
                                 launch));
@@ -308,9 +313,12 @@ public final class TaskStart {
             TaskDirectory directory,
             String home,
             Optional<CheckpointDirectory> checkpoints,
+            GrantedDevices devices,
             Map<String, String> defaults) {
         Map<String, String> usual = new LinkedHashMap<>(RankVariables.of(task, settings.masterPorts()));
-        GrantedDevices devices = settings.isolation().devices(task);
+        if (!devices.devices().isEmpty()) {
+            usual.replace("SLURM_JOB_GPUS", devices.ordinals());
+        }
         usual.putAll(VisibleDevices.indexes(devices));
         usual.put("SSCTL_SERVER", String.join(",", settings.servers()));
         if (task.hasGang()) {

@@ -126,12 +126,15 @@ sub become {
     give_streams($plan) if $is_program;
     my @secrets = $is_program ? secret_variables($plan, $context{record}) : ();
     my $authenticated = @{ $plan->{ids} };
-    if ($authenticated) {
-        my $error = attempt(sub { @{ $plan->{pin} } ? Sandbox::pin_sources($plan) : Sandbox::confine($plan, @context{qw(namespaces leader add_mounts)}) });
-        refuse($context{record}, $error) if $error;
-    } elsif (my $error = $context{add_mounts} && attempt($context{add_mounts})) {
-        fail($error);
-    }
+    # This file names the leader's mount namespace once that is complete.
+    my $mounted;
+    open $mounted, '>', 'mounted' or fail("mounted: $!") if $plan->{namespace} && $context{record};
+    my @view = ($plan, @context{qw(namespaces leader add_mounts)});
+    my @steps = $authenticated ? sub { @{ $plan->{pin} } ? Sandbox::pin_sources($plan) : Sandbox::confine(@view) }
+        : ($plan->{namespace} ? sub { Sandbox::enter_view(@view) } : (), $context{add_mounts} // ());
+    my $error = @steps && attempt(sub { $_->() for @steps });
+    refuse($context{record}, $error) if $error;
+    note($mounted, readlink '/proc/self/ns/mnt') if $mounted;
     my @env_options = (enter_working_directory($plan, $context{record}), enter_submit_directory($plan, $context{record}));
     my @variables = @{ $plan->{variable} };
     my @before = map { ('taskset', '-c', $_) } @{ $plan->{cores} };

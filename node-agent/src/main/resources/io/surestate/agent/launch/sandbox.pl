@@ -202,6 +202,25 @@ sub mount_view {
     umask $umask;
 }
 
+# Gives this process the task's view. Under the plan's "namespace", later commands join the leader's mount namespace unless they add mounts.
+sub enter_view {
+    my ($plan, $namespaces, $leader, $add_mounts) = @_;
+    # With all capabilities, Ascend's driver would also count the absent chips.
+    call(prctl => PR_CAPBSET_DROP, CAP_WAKE_ALARM, 0, 0, 0) if $plan->{namespace};
+    if ($plan->{namespace} && $leader && !$add_mounts) {
+        select undef, undef, undef, POLL_SECONDS / 10 while !-s 'mounted' && -e "/proc/$leader/ns/mnt";
+        my $mounts = open_path("/proc/$leader/ns/mnt", O_RDONLY);
+        # Root must stay out of mounts that the job controls. The number of a namespace that has ended can return in a user namespace.
+        my $is_original = (readline(open_path('mounted', O_RDONLY)) // '') eq readlink '/proc/self/fd/' . fileno $mounts;
+        if ($is_original && (readlink("/proc/$leader/ns/user") // '') eq readlink '/proc/self/ns/user') {
+            enter_namespace($_) for @{ $namespaces // [] }, $mounts;
+            return;
+        }
+    }
+    @{ $plan->{sandbox} } ? mount_view($plan, $namespaces) : unshare_mounts();
+    make_absent(@{ $plan->{absent} // [] });
+}
+
 # Binds each source of a container to pinned/N, where its owner cannot swap it for a link before the runtime mounts it as root.
 sub pin_sources {
     my ($plan) = @_;
@@ -228,7 +247,7 @@ sub confine {
         call(unshare => CLONE_NEWNET);
         system 'ip link set lo up 2>/dev/null';
     }
-    isolating(sub { mount_view($plan, $namespaces) }) if @{ $plan->{sandbox} };
+    isolating(sub { enter_view($plan, $namespaces, $leader, $add_mounts) }) if @{ $plan->{sandbox} } || $plan->{namespace};
     $add_mounts->() if $add_mounts;
     call(prctl => PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     assume_account($plan->{ids}[0], 'forever');

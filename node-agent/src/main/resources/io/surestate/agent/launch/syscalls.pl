@@ -4,6 +4,7 @@ use strict;
 use warnings;
 use Config;
 use Exporter qw(import);
+use Fcntl qw(O_NOFOLLOW);
 
 my %CONSTANTS;
 BEGIN {
@@ -27,12 +28,14 @@ BEGIN {
         CLONE_NEWUSER       => 0x10000000,
         CLONE_NEWPID        => 0x20000000,
         CLONE_NEWNET        => 0x40000000,
+        CAP_WAKE_ALARM      => 35,
+        PR_CAPBSET_DROP     => 24,
         PR_SET_NO_NEW_PRIVS => 38,
     );
 }
 use constant \%CONSTANTS;
 
-our @EXPORT = (keys %CONSTANTS, qw(call open_path mount_new restrict_mount remount make_directories unshare_mounts enter_namespace parent_of));
+our @EXPORT = (keys %CONSTANTS, qw(call open_path mount_new restrict_mount remount make_absent make_directories unshare_mounts enter_namespace parent_of));
 our ($MACHINE) = split /-/, $Config{archname};
 
 # The numbers on x86-64 and on ARM64.
@@ -96,6 +99,15 @@ sub remount {
     syscall(number_of('statfs'), $target, $status) == 0 or die "$target: $!\n";
     my $present = unpack('x80 Q', $status) & (MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC);
     call(mount => 0, $target, 0, MS_REMOUNT | MS_BIND | $flags | $present, 0);
+}
+
+# Makes files seem absent in this mount namespace. Each is covered by the link /proc/mounts, which is relative, and so leads nowhere.
+sub make_absent {
+    my (@paths) = @_;
+    for my $path (grep { -e } @paths) {
+        my $link = open_path('/proc/mounts', O_PATH | O_NOFOLLOW);
+        call(mount => '/proc/self/fd/' . fileno $link, $path, 0, MS_BIND, 0);
+    }
 }
 
 sub make_directories {

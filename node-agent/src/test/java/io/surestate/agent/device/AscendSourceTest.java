@@ -89,4 +89,23 @@ class AscendSourceTest {
         assertThat(Stream.generate(() -> discover(answer("0"))).limit(60))
                 .anyMatch(later -> later.getDomainsCount() == 1);
     }
+
+    @Test
+    void anAscend950IsAskedWithoutAChipNumber() {
+        FakeTools.write(root, "npu-smi", """
+                case "$*" in
+                  *" -c "*) exit 215 ;;
+                  *spod-info*) echo 'Super Pod ID : 7' ;;
+                  *ecc*) echo 'HBM Double Bit Error Count : 3' ;;
+                  *device-share*) echo 'Device-share Status : True' ;;
+                  *) echo '|   |             | Bus-Id | NPU Util(%) HBM-Usage(MB) |
+                           | 0 | Ascend950PR | OK     | 190.1 45                  |
+                           |   |             | NA     | 0 3100 / 65536            |' ;;
+                esac
+                """);
+        DeviceSource.Found found = (DeviceSource.Found) source.refresh();
+        assertThat(npus(found.part())).containsExactly("0,,7,");
+        assertThat(found.readings().get(0).fault()).isEqualTo("uncorrectable memory errors: 3");
+        assertThat(found.part().getDevices(0).getCapabilitiesList()).containsExactly("device-share");
+    }
 }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,7 +27,7 @@ class VisibleDevicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, 1, 5", "CGROUP, 0, 5", "CONTAINER, 0, 0"})
+    @CsvSource({"NONE, 1, 5", "CGROUP, 0, 0", "CONTAINER, 0, 0"})
     void indexesCountWhatTheRuntimeEnumerates(Confinement confinement, String amd, String ascend) {
         assertThat(secondOfTwo("AMD", "0000:2b:00.0", "/dev/dri/renderD13")
                         .confinedBy(confinement)
@@ -35,6 +38,48 @@ class VisibleDevicesTest {
                         .environment())
                 .containsEntry("ASCEND_VISIBLE_DEVICES", "5")
                 .containsEntry("ASCEND_RT_VISIBLE_DEVICES", ascend);
+    }
+
+    @Test
+    void aReplacedGpuTakesThePlaceOfItsSlot() {
+        NodeSpec.Builder node = NodeSpec.newBuilder();
+        node.addDevicesBuilder()
+                .setOrdinal(1)
+                .setVendor("NVIDIA")
+                .setHardwareId("old")
+                .setPciAddress("0000:2b:00.0");
+        node.addDevicesBuilder()
+                .setOrdinal(2)
+                .setVendor("NVIDIA")
+                .setHardwareId("new")
+                .setPciAddress("0000:1a:00.0");
+        GrantedDevices granted = holding(node, 1, 2);
+        assertThat(granted.environment()).containsEntry("CUDA_VISIBLE_DEVICES", "new,old");
+        assertThat(granted.ordinals()).isEqualTo("2,1");
+    }
+
+    @Test
+    void aPluginsVariableListsTheHeldDevicesAndIsEmptyWithoutAny() {
+        NodeSpec.Builder node = NodeSpec.newBuilder();
+        for (int n = 0; n < 3; n++) {
+            node.addDevicesBuilder()
+                    .setOrdinal(n)
+                    .setKind(DeviceKind.DEVICE_KIND_DPU)
+                    .setHardwareId("d" + n)
+                    .addEnvBuilder()
+                    .setKey("PORTS")
+                    .setValue("p" + n);
+        }
+        assertThat(holding(node, 0, 2).environment()).isEqualTo(Map.of("PORTS", "p0,p2", "SURESTATE_DPU_IDS", "d0,d2"));
+        assertThat(holding(node).environment()).isEqualTo(Map.of("PORTS", ""));
+    }
+
+    private static GrantedDevices holding(NodeSpec.Builder node, int... ordinals) {
+        Claim.Builder claim = Claim.newBuilder();
+        for (int ordinal : ordinals) {
+            claim.addDevicesBuilder().setOrdinal(ordinal);
+        }
+        return GrantedDevices.of(claim.build(), node.build());
     }
 
     private static GrantedDevices secondOfTwo(String vendor, String id, String filePrefix) {

@@ -116,4 +116,10 @@ public interface NodeLimits {
     static long share(long nodes, int percent) {
         return percent == 0 ? 0 : Math.max(1, nodes * percent / 100);
     }
+
+    /** A plug-in can give a device so many variables. */
+    public static final int VARIABLES_PER_DEVICE_MAX = 16;
+
+    /** This bounds the value of each. */
+    public static final int DEVICE_VARIABLE_CHARS_MAX = 256;
 }

@@ -8,13 +8,14 @@ import io.surestate.command.ExitCode;
 import io.surestate.slurm.batch.ContainerOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /** Starts the container of a step on one node, with the agent's {@code surestate-container}. */
-record ContainerStart(CliContext context, RemoteTasks node, ContainerOptions container) {
+record ContainerStart(CliContext context, RemoteTasks node, ContainerOptions container, List<Integer> npus) {
     /** Starts them at once, and returns whether all run. If not, the reason has been printed and the others are stopped. */
     static boolean runAll(CliContext context, List<ContainerStart> starts) {
         Executor threads = work -> context.threads().newThread(work).start();
@@ -53,10 +54,12 @@ record ContainerStart(CliContext context, RemoteTasks node, ContainerOptions con
 
     private boolean run() {
         String image = container.imageToPull();
+        List<String> request = new ArrayList<>(container.request());
+        npus.forEach(npu -> request.add("npu " + npu));
         boolean announced = false;
         while (true) {
             ByteArrayOutputStream printed = new ByteArrayOutputStream();
-            int code = node.startContainer(image, container.request(), new PrintStream(printed, false, UTF_8));
+            int code = node.startContainer(image, request, new PrintStream(printed, false, UTF_8));
             if (code == StepProtocol.NEEDS_IMAGE && !printed.toString(UTF_8).equals(image)) {
                 image = printed.toString(UTF_8);
             } else if (code == StepProtocol.PULLING && !node.isStopped()) {

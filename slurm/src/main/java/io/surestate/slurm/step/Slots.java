@@ -102,7 +102,7 @@ final class Slots implements AutoCloseable {
             int cpus = (int) Math.min(host.cpus(), (long) tasks * request.cpusPerTask());
             int before = held.size();
             long start = 1 + 2 * PER_KIND * host.index();
-            List<Integer> gpus = take(start + PER_KIND, host.gpus(), request.gpusFor(tasks));
+            List<Integer> gpus = take(start + PER_KIND, Math.max(host.gpus(), request.npus()), request.gpusFor(tasks));
             if (gpus.size() < request.gpusFor(tasks)
                     || take(start, host.cpus(), cpus).size() < cpus) {
                 releaseFrom(before);

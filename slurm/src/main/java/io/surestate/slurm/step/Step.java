@@ -207,7 +207,11 @@ public final class Step {
         List<ContainerStart> starts = IntStream.range(0, shares.size())
                 .boxed()
                 .flatMap(node -> container(parts.get(partOfNode.get(node))).stream()
-                        .map(container -> new ContainerStart(context, remote(shares.get(node), journal), container)))
+                        .map(container -> new ContainerStart(
+                                context,
+                                remote(shares.get(node), journal),
+                                container,
+                                parts.get(partOfNode.get(node)).containerNpus(shares.get(node)))))
                 .toList();
         return starts.isEmpty() || ContainerStart.runAll(context, starts);
     }

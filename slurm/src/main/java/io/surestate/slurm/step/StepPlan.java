@@ -49,6 +49,7 @@ final class StepPlan {
     private final int tasks;
     private final CallerLimits limits;
     private final Optional<ContainerOptions> container;
+    private final boolean bindsGpus;
 
     /**
      * Creates the plan of one part of a step.
@@ -61,6 +62,7 @@ final class StepPlan {
         this.options = part.options();
         this.request = part.request();
         this.container = container;
+        this.bindsGpus = part.bindsGpus();
         this.shares = shares;
         this.id = id;
         this.limits = CallerLimits.read(Caller.SELF, job.environment());
@@ -156,13 +158,6 @@ final class StepPlan {
                 .map(Duration::ofSeconds);
     }
 
-    /** Returns whether each task is to see only some of its node's GPUs. */
-    private boolean bindsGpus() {
-        return !options.get(JobOption.GPU_BIND)
-                .orElse(job.variable("SLURM_GPU_BIND"))
-                .endsWith("none");
-    }
-
     boolean killsOnBadExit() {
         String usual = options.has(JobOption.AS_TASKS) ? "1" : "0";
         return !options.get(JobOption.KILL_ON_BAD_EXIT)
@@ -239,7 +234,7 @@ final class StepPlan {
             fields.add("prefix [main/" + rank + "] ");
         }
         int own = request.gpusPerTask();
-        if (bindsGpus()) {
+        if (bindsGpus) {
             (own == 0 ? share.gpus() : share.gpus().subList(local * own, (local + 1) * own))
                     .forEach(gpu -> fields.add("gpu " + gpu));
         }

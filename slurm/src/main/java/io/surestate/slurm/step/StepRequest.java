@@ -17,13 +17,15 @@ import java.util.stream.Stream;
  * @param ranks has the ranks of each node that it uses
  * @param gpusPerTask counts the GPUs that only one task sees, and may be 0
  * @param gpusPerNode counts the GPUs that the tasks of a node share; with 0, they see all and reserve none
+ * @param npus counts the job's NPUs on a node if the step takes some of them in the place of GPUs, and is 0 otherwise
  */
 record StepRequest(
         List<JobAllocation.Host> candidates,
         List<List<Integer>> ranks,
         int cpusPerTask,
         int gpusPerTask,
-        int gpusPerNode) {
+        int gpusPerNode,
+        int npus) {
     static StepRequest of(SlurmOptions options, JobAllocation job) {
         RankLayout layout = RankLayout.of(options, job);
         List<JobAllocation.Host> candidates = layout.candidates();
@@ -51,12 +53,21 @@ record StepRequest(
         }
         long gpusNeeded = Math.max(gpusPerNode, (long) most * gpusPerTask);
         require("GPUs", gpusNeeded, gpus);
+        int npus = Values.list(job.variable("SURESTATE_NPU_IDS")).size();
+        long npusWanted = options.get(JobOption.GRES, Gres::parse).orElse(List.of()).stream()
+                .filter(gres -> gres.name().equals("npu"))
+                .mapToLong(Gres::count)
+                .sum();
+        if (gpus == 0 && npusWanted > 0 && npusWanted < npus) {
+            return new StepRequest(candidates, layout.ranks(), cpusPerTask, 0, (int) npusWanted, npus);
+        }
         return new StepRequest(
                 candidates.stream().filter(host -> host.gpus() >= gpusNeeded).toList(),
                 layout.ranks(),
                 cpusPerTask,
                 gpusPerTask,
-                gpusPerNode);
+                gpusPerNode,
+                0);
     }
 
     private static int inheritedGpusPerTask(JobAllocation job) {
@@ -79,7 +90,7 @@ record StepRequest(
     }
 
     StepRequest onFirstCandidates() {
-        return new StepRequest(candidates.subList(0, ranks.size()), ranks, cpusPerTask, gpusPerTask, gpusPerNode);
+        return new StepRequest(candidates.subList(0, ranks.size()), ranks, cpusPerTask, gpusPerTask, gpusPerNode, npus);
     }
 
     /** Returns how many tasks run on each node that it uses. */

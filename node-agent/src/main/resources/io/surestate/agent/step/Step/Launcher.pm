@@ -9,9 +9,10 @@ use Step::Limits qw(set_limits);
 use Step::Process qw(exec_failure exec_failure_code reset_signals);
 use Step::Protocol qw(INPUT_FILE PLAN_FILE);
 
-my $DEVICES = qr/^(?:CUDA|NVIDIA|ROCR|ASCEND|ASCEND_RT)_VISIBLE_DEVICES$/;
+my ($OF_PLUGINS, $BOUND) = map { $ENV{$_} // '' } qw(SURESTATE_PLUGIN_VARIABLES SURESTATE_BOUND_VARIABLES);
+my $DEVICES = qr/^(?:(?:CUDA|NVIDIA|ROCR|ASCEND|ASCEND_RT)_VISIBLE_DEVICES|$BOUND)$/;
 # These variables describe this node's task, so the values from srun's node would be wrong.
-my $OWN = qr/$DEVICES|^(?:SURESTATE_(?!JAVA$)|CUDA_MPS_|SLURMD_NODENAME$|SLURM_(?:[CG]PUS_ON_NODE|JOB_GPUS|TOPOLOGY_ADDR\w*)$)/;
+my $OWN = qr/$DEVICES|^(?:$OF_PLUGINS)$|^(?:SURESTATE_(?!JAVA$)|CUDA_MPS_|SLURMD_NODENAME$|SLURM_(?:[CG]PUS_ON_NODE|JOB_GPUS|TOPOLOGY_ADDR\w*)$)/;
 
 # Reads the plan and deletes it, since it holds the job's variables.
 sub new {

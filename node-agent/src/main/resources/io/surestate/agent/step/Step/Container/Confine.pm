@@ -6,7 +6,7 @@ use warnings;
 use Step::Files qw(slurp);
 use Syscalls;
 
-use constant { SET_MODE_FILTER => 1, SPEC_ALLOW => 4, PR_CAPBSET_DROP => 24, CAPABILITIES => 0x800405fb };
+use constant { SET_MODE_FILTER => 1, SPEC_ALLOW => 4, CAPABILITIES => 0x800405fb };
 use constant { LOAD => 0x20, AND => 0x54, IF_EQUAL => 0x15, IF_ANY_BIT => 0x45, RETURN => 6, ALLOW => 0x7fff0000, ERRNO => 0x50000 };
 # These are offsets in struct seccomp_data.
 use constant { NUMBER => 0, ARCHITECTURE => 4, FIRST_ARGUMENT => 16 };

@@ -13,8 +13,9 @@ use Step::Job qw(report state_directory);
 use Step::Process qw(exit_code_of);
 use Syscalls;
 
+my $OF_PLUGINS = $ENV{SURESTATE_PLUGIN_VARIABLES} // '';
 # An image cannot replace these.
-my $RESERVED = qr/\A(?:SLURMD?_|SURESTATE_|CUDA_MPS_|PMI_(?:FD|RANK|SIZE)\z|PMIX_NAMESPACE\z)|_VISIBLE_DEVICES\z/;
+my $RESERVED = qr/\A(?:SLURMD?_|SURESTATE_|CUDA_MPS_|PMI_(?:FD|RANK|SIZE)\z|(?:PMIX_NAMESPACE|$OF_PLUGINS)\z)|_VISIBLE_DEVICES\z/;
 # The profile and the entry point see only these of the step's variables, beside those that --container-env names.
 my $FOR_SETUP = qr/$RESERVED|\A(?:HOME|USER|LOGNAME|TERM)\z/;
 # These make mpirun start daemons with a program that is not in the image.
@@ -177,6 +178,12 @@ sub join_namespaces {
     my ($self) = @_;
     my ($confined, $own_account) = ($self->{plan}{confined}, $>);
     enter_namespace($_) for @{ $self->{namespaces} };
+    # Ascend's driver numbers a container's chips from 0, except for a process with all capabilities.
+    if (my @chips = sort { $a <=> $b } @{ $self->config->{chip} // [] }) {
+        my %number = map { $chips[$_] => $_ } 0 .. $#chips;
+        $ENV{ASCEND_RT_VISIBLE_DEVICES} = join ',', map { $number{$_} // () } split /,/, $ENV{ASCEND_VISIBLE_DEVICES} // '';
+        call(prctl => PR_CAPBSET_DROP, CAP_WAKE_ALARM, 0, 0, 0);
+    }
     Step::Container::Confine::fake_id_changes() if $own_account && (!$confined || $self->config->{'remap-root'});
     Step::Container::Confine::apply() if $confined;
     return;

@@ -304,6 +304,10 @@ sub build {
     umask 022;
     chdir '/';
     $uid ? unshare_users(0, 0, $uid, $gid) : unshare_mounts();
+    my @chips = @{ $description->{chip} // [] };
+    @chips = grep { defined } @chips[ @{ $request->{npu} } ] if $request->{npu};
+    my %is_kept = map { $_ => 1 } @chips;
+    make_absent(grep { !$is_kept{$_} } @{ $description->{'node-chip'} // [] });
     my $scratch = "$mount_points/container";
     mount_new(tmpfs => $scratch, 'mode=755');
     mkdir "$scratch/$_" for qw(image directories root);
@@ -313,7 +317,7 @@ sub build {
     copy_directories($image, "$scratch/directories", qw(/etc/ld.so.conf.d /etc/apt/apt.conf.d /tmp /var/tmp), @{ $description->{directory} // [] }, map { $_->[1] } @mounts);
     mount_overlay($directory, $root, "$scratch/directories", $image);
     make_directories($root . resolve($root, '/tmp'));
-    my @fields = (keep_plain_root($root, $uid), $description->{cached} ? 'cached 1' : ());
+    my @fields = (keep_plain_root($root, $uid), $description->{cached} ? 'cached 1' : (), map { s/.*\D/chip /r } @chips);
     record_mount_points($directory, map { mount_one($root, @$_) } @mounts);
     run_hooks($scratch, $description);
 

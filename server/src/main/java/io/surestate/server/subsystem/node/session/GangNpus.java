@@ -12,6 +12,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,7 @@ final class GangNpus {
                 .collect(Collectors.toSet());
         return node.node().getSpec().getDevicesList().stream()
                 .filter(device -> device.getKind() == DeviceKind.DEVICE_KIND_NPU && held.contains(device.getOrdinal()))
+                .sorted(Comparator.comparingInt(device -> device.getHccl().getDeviceId()))
                 .toList();
     }
 }

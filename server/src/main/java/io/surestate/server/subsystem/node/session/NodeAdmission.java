@@ -249,6 +249,7 @@ final class NodeAdmission {
             length("spec.devices.model", device.getModel());
             length("spec.devices.vendor", device.getVendor());
             length("spec.devices.hardwareId", device.getHardwareId());
+            range("spec.devices.env", device.getEnvCount(), 0);
             Problems.range("spec.devices.hccl (bytes)", device.getHccl().getSerializedSize(), 0, HCCL_BYTES_MAX);
         }
     }
