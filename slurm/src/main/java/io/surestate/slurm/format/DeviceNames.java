@@ -1,7 +1,10 @@
 package io.surestate.slurm.format;
 
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.dialect.EnumNames;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -17,6 +20,26 @@ public final class DeviceNames {
                 .findFirst()
                 .map(word -> ":" + word)
                 .orElse("");
-        return (EnumNames.shortName(device.getKind().getValueDescriptor()) + type).toLowerCase(Locale.ROOT);
+        return of(device.getKind()) + type.toLowerCase(Locale.ROOT);
+    }
+
+    public static String of(DeviceKind kind) {
+        return EnumNames.shortName(kind.getValueDescriptor()).toLowerCase(Locale.ROOT);
+    }
+
+    /** A device that its node does not list any more counts as one of the node's only kind. */
+    public static DeviceKind kind(NodeSpec node, int ordinal) {
+        return node.getDevicesList().stream()
+                .filter(device -> device.getOrdinal() == ordinal)
+                .map(Device::getKind)
+                .findFirst()
+                .orElseGet(() -> onlyKind(node));
+    }
+
+    /** Returns the kind that all of a node's devices have, or else GPU. */
+    public static DeviceKind onlyKind(NodeSpec node) {
+        List<DeviceKind> kinds =
+                node.getDevicesList().stream().map(Device::getKind).distinct().toList();
+        return kinds.size() == 1 ? kinds.get(0) : DeviceKind.DEVICE_KIND_GPU;
     }
 }

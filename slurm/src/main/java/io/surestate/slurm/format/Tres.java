@@ -8,42 +8,71 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.SlurmMode;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /** Holds Slurm's trackable resources of a whole job. */
-public record Tres(long millicores, long memoryBytes, long gpus) {
-    /** A device that its node does not list any more counts as a GPU. */
+public record Tres(long millicores, long memoryBytes, Map<DeviceKind, Long> devices) {
+    public static final Tres NONE = new Tres(0, 0, Map.of());
+
+    /** The kinds are sorted, and those without a device are left out. */
+    public Tres {
+        Map<DeviceKind, Long> present = new TreeMap<>(devices);
+        present.values().removeIf(count -> count == 0);
+        devices = Collections.unmodifiableMap(present);
+    }
+
+    public static Tres of(Resources request) {
+        return new Tres(
+                request.getCpuMillicores(),
+                request.getMemoryBytes(),
+                request.getDevicesList().stream()
+                        .collect(Collectors.toMap(
+                                DeviceRequest::getKind, device -> (long) device.getCount(), Long::sum)));
+    }
+
     public static Tres of(List<Allocation> allocations, Map<String, NodeSpec> hardware) {
         long millicores = 0;
         long memory = 0;
-        long gpus = 0;
+        Map<DeviceKind, Long> devices = new TreeMap<>();
         for (Allocation held : allocations) {
             NodeSpec node = hardware.getOrDefault(held.getNode(), NodeSpec.getDefaultInstance());
             millicores += held.getClaim().getCoresList().stream()
                     .mapToLong(CoreShare::getMilli)
                     .sum();
             memory += held.getClaim().getMemoryBytes();
-            gpus += held.getClaim().getDevicesList().stream()
-                    .filter(share -> node.getDevicesList().stream()
-                            .noneMatch(device -> device.getOrdinal() == share.getOrdinal()
-                                    && device.getKind() != DeviceKind.DEVICE_KIND_GPU))
-                    .count();
+            held.getClaim()
+                    .getDevicesList()
+                    .forEach(share -> devices.merge(DeviceNames.kind(node, share.getOrdinal()), 1L, Long::sum));
         }
-        return new Tres(millicores, memory, gpus);
+        return new Tres(millicores, memory, devices);
     }
 
-    public static long gpus(Resources resources) {
-        return resources.getDevicesList().stream()
-                .filter(request -> request.getKind() == DeviceKind.DEVICE_KIND_GPU)
-                .mapToLong(DeviceRequest::getCount)
-                .sum();
+    public long count(DeviceKind kind) {
+        return devices.getOrDefault(kind, 0L);
+    }
+
+    public long gpus() {
+        return count(DeviceKind.DEVICE_KIND_GPU);
+    }
+
+    /** Lists the devices, each kind in a format such as {@code gres/%s=%d}. */
+    public String gres(String format) {
+        return devices.entrySet().stream()
+                .map(kind -> String.format(Locale.ROOT, format, DeviceNames.of(kind.getKey()), kind.getValue()))
+                .collect(Collectors.joining(","));
     }
 
     public Tres plus(Tres other) {
-        return new Tres(millicores + other.millicores, memoryBytes + other.memoryBytes, gpus + other.gpus);
+        Map<DeviceKind, Long> sum = new TreeMap<>(devices);
+        other.devices.forEach((kind, count) -> sum.merge(kind, count, Long::sum));
+        return new Tres(millicores + other.millicores, memoryBytes + other.memoryBytes, sum);
     }
 
     /** Formats the amounts as squeue and scontrol do. Without weights, Slurm bills the CPUs. */
@@ -51,7 +80,7 @@ public record Tres(long millicores, long memoryBytes, long gpus) {
         return "cpu=" + cpus() + ",mem=" + size.apply(memoryBytes)
                 + (nodes.isPresent() ? ",node=" + nodes.getAsLong() : "")
                 + (billed ? ",billing=" + cpus() : "")
-                + (gpus == 0 ? "" : ",gres/gpu=" + gpus);
+                + (devices.isEmpty() ? "" : "," + gres("gres/%s=%d"));
     }
 
     /** Returns the format of the memory of nodes and partitions. */

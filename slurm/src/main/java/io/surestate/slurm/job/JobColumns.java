@@ -4,6 +4,7 @@ import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.JobFilters;
 import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.command.input.Values;
@@ -13,6 +14,7 @@ import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.FileNames;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.format.Tres;
@@ -23,9 +25,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** Defines the fields of jobs in squeue, sacct and scontrol. */
 public final class JobColumns {
@@ -196,13 +200,7 @@ public final class JobColumns {
                 "MIN_MEMORY",
                 row -> size.apply(row.group().getResources().getMemoryBytes()));
         columns.add("ReqMem", "", row -> size.apply(row.requested().memoryBytes()));
-        columns.add(
-                "b Gres tres-per-node TresPerNode",
-                "TRES_PER_NODE",
-                row -> row.requested().gpus() == 0
-                        ? "N/A"
-                        : (row.cluster().mode().printsGresAsSlurm() ? "gres/gpu:" : "gres:gpu:")
-                                + Tres.gpus(row.group().getResources()));
+        columns.add("b Gres tres-per-node TresPerNode", "TRES_PER_NODE", JobColumns::gresPerNode);
         columns.add("TRES tres-alloc AllocTRES", "TRES_ALLOC", row -> tres(row.allocated(), row));
         columns.add("ReqTRES", "TRES_ALLOC", row -> tres(row.requested(), row));
         columns.add(
@@ -333,5 +331,18 @@ public final class JobColumns {
                         "x",
                         ClusterQueries.nameOf(row.job())));
         return name.isEmpty() || name.startsWith("/") || directory(row).isEmpty() ? name : directory(row) + "/" + name;
+    }
+
+    /** Names each kind of device that the job requests, with the count of the row's group. */
+    private static String gresPerNode(JobRecord row) {
+        Set<DeviceKind> kinds = row.requested().devices().keySet();
+        if (kinds.isEmpty()) {
+            return "N/A";
+        }
+        String prefix = row.cluster().mode().printsGresAsSlurm() ? "gres/" : "gres:";
+        Tres ofGroup = Tres.of(row.group().getResources());
+        return kinds.stream()
+                .map(kind -> prefix + DeviceNames.of(kind) + ":" + ofGroup.count(kind))
+                .collect(Collectors.joining(","));
     }
 }

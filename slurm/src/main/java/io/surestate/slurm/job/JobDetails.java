@@ -6,6 +6,7 @@ import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.command.input.Values;
@@ -227,7 +228,7 @@ public final class JobDetails {
                 Stream.of("JOB_GRES="
                                 + SlurmText.orNull(devices(claims, row.cluster().hardware())))
                         .filter(line -> mode.showsComponentsAndGres()),
-                claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue())));
+                claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue(), row)));
     }
 
     /** Counts the devices of all nodes by model, as in {@code gpu:h100:8}. */
@@ -244,19 +245,26 @@ public final class JobDetails {
                 .collect(Collectors.joining(","));
     }
 
-    private static String nodeLine(String node, List<Claim> claims) {
+    private static String nodeLine(String node, List<Claim> claims, JobRecord row) {
         List<Integer> cores = claims.stream()
                 .flatMap(claim -> claim.getCoresList().stream())
                 .map(CoreShare::getCoreId)
                 .toList();
-        List<Integer> devices = claims.stream()
+        Map<DeviceKind, List<Integer>> devices = claims.stream()
                 .flatMap(claim -> claim.getDevicesList().stream())
                 .map(DeviceShare::getOrdinal)
                 .distinct()
-                .toList();
+                .collect(Collectors.groupingBy(
+                        ordinal -> DeviceNames.kind(
+                                row.cluster().hardware().getOrDefault(node, NodeSpec.getDefaultInstance()), ordinal),
+                        TreeMap::new,
+                        Collectors.toList()));
         return "  Nodes=" + node + " CPU_IDs=" + ranges(cores) + " Mem="
                 + claims.stream().mapToLong(Claim::getMemoryBytes).sum() / Values.MEBIBYTE + " GRES="
-                + (devices.isEmpty() ? "" : "gpu:" + devices.size() + "(IDX:" + ranges(devices) + ")");
+                + devices.entrySet().stream()
+                        .map(kind -> DeviceNames.of(kind.getKey()) + ":"
+                                + kind.getValue().size() + "(IDX:" + ranges(kind.getValue()) + ")")
+                        .collect(Collectors.joining(","));
     }
 
     /** Formats numbers as ranges, such as {@code 0-3,8}. */

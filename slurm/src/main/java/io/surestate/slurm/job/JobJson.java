@@ -3,6 +3,7 @@ package io.surestate.slurm.job;
 import io.surestate.api.v1.Termination;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.format.Columns;
+import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.format.Tres;
 import java.io.PrintStream;
@@ -138,9 +139,9 @@ public final class JobJson {
                 tres("cpu", "", 1, amounts.cpus()),
                 tres("mem", "", 2, amounts.memoryBytes() / Values.MEBIBYTE),
                 tres("node", "", 4, row.nodeCount())));
-        if (amounts.gpus() > 0) {
-            all.add(tres("gres", "gpu", 1_001, amounts.gpus()));
-        }
+        // Slurm numbers generic resources from 1001, and GPUs are the first kind.
+        amounts.devices()
+                .forEach((kind, count) -> all.add(tres("gres", DeviceNames.of(kind), 1_000 + kind.getNumber(), count)));
         return all;
     }
 

@@ -5,6 +5,7 @@ import io.surestate.api.ElementName;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -253,7 +255,12 @@ public final class JobRecord {
     }
 
     Tres requested() {
-        return new Tres(total(Resources::getCpuMillicores), total(Resources::getMemoryBytes), total(Tres::gpus));
+        Map<DeviceKind, Long> devices = new TreeMap<>();
+        job.getSpec().getGroupsList().stream()
+                .flatMap(group -> group.getResources().getDevicesList().stream())
+                .forEach(request -> devices.computeIfAbsent(
+                        request.getKind(), kind -> total(task -> Tres.of(task).count(kind))));
+        return new Tres(total(Resources::getCpuMillicores), total(Resources::getMemoryBytes), devices);
     }
 
     /** Returns whether the run has no node, and has had none. Only a run without a length costs a request. */
@@ -294,7 +301,7 @@ public final class JobRecord {
                                 .filter(held -> held.getId().equals(task.getAllocationId()))
                                 .toList(),
                         cluster.hardware())
-                : new Tres(request.getCpuMillicores(), request.getMemoryBytes(), Tres.gpus(request));
+                : Tres.of(request);
     }
 
     private List<Task> tasks() {

@@ -38,7 +38,9 @@ public final class TresUsage {
     /** Returns the tasks that were measured. */
     public static List<Used> of(JobRecord job, List<Task> tasks) {
         Map<String, Long> gpus = job.job().getSpec().getGroupsList().stream()
-                .collect(Collectors.toMap(TaskGroup::getName, group -> Tres.gpus(group.getResources())));
+                .collect(Collectors.toMap(
+                        TaskGroup::getName,
+                        group -> Tres.of(group.getResources()).gpus()));
         // A task that takes all devices of its node does not state their number.
         long perTask = job.allocated().gpus() / Math.max(1, job.total(task -> 1));
         return tasks.stream()

@@ -106,10 +106,7 @@ public final class ClusterRecords {
     }
 
     private static List<String> partition(SlurmMode mode, JobClass rules, List<NodeLists.Entry> nodes) {
-        Tres all = new Tres(
-                sum(nodes, NodeUsage::getCpuMillicoresTotal),
-                sum(nodes, NodeUsage::getMemoryBytesTotal),
-                sum(nodes, NodeUsage::getDevicesTotal));
+        Tres all = nodes.stream().map(NodeTres::configured).reduce(Tres.NONE, Tres::plus);
         int mostNodes = rules.getMaxJob().getNodes();
         long memoryPerCpu = rules.getDefaultMemoryPerCpuBytes() / Values.MEBIBYTE;
         return List.of(

@@ -4,6 +4,7 @@ import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.HostReading;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Node;
@@ -220,21 +221,16 @@ public final class NodeColumns {
     }
 
     private static String configuredTres(NodeRow row) {
-        NodeUsage usage = row.first().usage();
         SlurmMode mode = row.facts().mode();
-        return new Tres(usage.getCpuMillicoresTotal(), usage.getMemoryBytesTotal(), usage.getDevicesTotal())
+        return NodeTres.configured(row.first())
                 .text(Tres.sizeOfNodes(mode), OptionalLong.empty(), mode.printsGresAsSlurm());
     }
 
     private static String allocatedTres(NodeRow row) {
-        NodeUsage usage = row.first().usage();
-        Tres held = new Tres(
-                usage.getCpuMillicoresTotal() - usage.getCpuMillicoresFree(),
-                usage.getMemoryBytesTotal() - usage.getMemoryBytesFree(),
-                usage.getDevicesTotal() - usage.getDevicesFree());
-        return usage.getAllocations() == 0
+        return row.first().usage().getAllocations() == 0
                 ? ""
-                : held.text(Tres.sizeOfNodes(row.facts().mode()), OptionalLong.empty(), false);
+                : NodeTres.allocated(row.first())
+                        .text(Tres.sizeOfNodes(row.facts().mode()), OptionalLong.empty(), false);
     }
 
     private void status() {
@@ -297,7 +293,14 @@ public final class NodeColumns {
         String all = gres(row.first().node());
         boolean named = all.matches("[^,]+:[0-9]+") && row.facts().mode().printsGresAsSlurm();
         NodeUsage usage = row.first().usage();
-        return (named ? all.replaceFirst("[0-9]+$", "") : "gpu:") + (usage.getDevicesTotal() - usage.getDevicesFree());
+        if (named) {
+            return all.replaceFirst("[0-9]+$", "") + (usage.getDevicesTotal() - usage.getDevicesFree());
+        }
+        String used = NodeTres.allocated(row.first()).gres("%s:%d");
+        DeviceKind firstKind = NodeTres.configured(row.first()).devices().keySet().stream()
+                .findFirst()
+                .orElse(DeviceKind.DEVICE_KIND_GPU);
+        return used.isEmpty() ? DeviceNames.of(firstKind) + ":0" : used;
     }
 
     private void totals() {

@@ -7,6 +7,9 @@ import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.CordonNodesRequest;
 import io.surestate.api.v1.CordonNodesResponse;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceKindUsage;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.FenceNodeRequest;
 import io.surestate.api.v1.FenceNodeResponse;
@@ -58,6 +61,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.value.Shares;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -189,6 +193,10 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
             Problems.require(NodeRules.problem(request.getSpec()).map(problem -> "spec." + problem));
+            if (request.getSpec().getDevicesList().stream().anyMatch(device -> device.getEnvCount() > 0)) {
+                throw Problems.invalid(
+                        "spec.devices.env: given (expected: none, since only a plug-in can give variables)");
+            }
             return mutations.submit(new Mutations.Mutation<>(
                     NodesGrpc.getPlanNodeMethod(),
                     request,
@@ -349,6 +357,34 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 .setDevicesFree((int) (entry.free().devices().totalMilli() / WHOLE_DEVICE_MILLI))
                 .setAllocations(usage.allocations())
                 .setDevicesQuarantined(usage.quarantinedDevices())
+                .addAllDeviceKinds(deviceKinds(entry))
                 .build();
+    }
+
+    private static List<DeviceKindUsage> deviceKinds(NodeEntry entry) {
+        List<Device> devices = entry.node().getSpec().getDevicesList();
+        List<DeviceKind> kinds = devices.stream()
+                .map(Device::getKind)
+                .filter(kind -> kind != DeviceKind.UNRECOGNIZED)
+                .distinct()
+                .sorted()
+                .toList();
+        return kinds.size() < 2
+                ? List.of()
+                : kinds.stream()
+                        .map(kind -> DeviceKindUsage.newBuilder()
+                                .setKind(kind)
+                                .setTotal(count(devices, kind, entry.capacity().devices()))
+                                .setFree(count(devices, kind, entry.free().devices()))
+                                .build())
+                        .toList();
+    }
+
+    private static int count(List<Device> devices, DeviceKind kind, Shares shares) {
+        long milli = devices.stream()
+                .filter(device -> device.getKind() == kind)
+                .mapToLong(device -> shares.milli(device.getOrdinal()))
+                .sum();
+        return (int) (milli / WHOLE_DEVICE_MILLI);
     }
 }
