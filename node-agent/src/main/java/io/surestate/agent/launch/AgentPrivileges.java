@@ -18,7 +18,7 @@ record AgentPrivileges(boolean onHost, long capabilities) {
     private static final long SYS_ADMIN = 1L << 21;
     private static final long UP_TO_AUDIT_READ = (1L << 38) - 1;
 
-    /** This is PROC_PID_INIT_INO of Linux. Only in that namespace is process 1 the host's. */
+    /** This is PROC_PID_INIT_INO of Linux. Only in that namespace is process 2 a kernel thread, whose mounts the driver takes for the host's. */
     private static final String FIRST_PID_NAMESPACE = "pid:[4026531836]";
 
     static AgentPrivileges ofThisProcess() {
@@ -29,9 +29,9 @@ record AgentPrivileges(boolean onHost, long capabilities) {
     private static boolean isOnHost() {
         try {
             return link("self/ns/pid").equals(FIRST_PID_NAMESPACE)
-                    && link("self/ns/mnt").equals(link("1/ns/mnt"));
+                    && link("self/ns/mnt").equals(link("2/ns/mnt"));
         } catch (IOException notPermitted) {
-            // Where process 1 cannot be inspected, the PID namespace is the only evidence.
+            // Where process 2 cannot be inspected, the PID namespace is the only evidence.
             return true;
         }
     }
