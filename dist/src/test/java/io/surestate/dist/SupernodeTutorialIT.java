@@ -40,7 +40,7 @@ class SupernodeTutorialIT {
 
         Shell.Running dev = shell.start(commands.get(0) + " --port " + port);
         try {
-            await().atMost(PATIENCE).until(() -> dev.text().contains("is ready"));
+            await().atMost(PATIENCE).until(() -> dev.text().contains("72 simulated nodes are ready."));
             for (int i = 1; i < commands.size(); i++) {
                 String command = commands.get(i);
                 String shown = outputs.get(i);
