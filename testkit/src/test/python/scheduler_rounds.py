@@ -61,6 +61,55 @@ class Rounds(unittest.TestCase):
         self.node(conditions=[{"name": "nvidia-driver"}])
         self.assertEqual(self.free().device_milli, 0)
 
+    def test_domains_form_a_tree_whose_amounts_follow_the_round(self):
+        for name, hall in ("a", "east"), ("b", "west"), ("c", "east"), ("d", "north"):
+            node = message("Node", name=name, spec=self.free().message.spec, status=self.free().message.status)
+            node.spec.domains.add(level="hall", name=hall)
+            node.spec.domains.add(level="rack", name="r")
+            if name == "d":
+                node.status.cordon.SetInParent()
+            self.tell(node=node)
+        resources = {"cpu_millicores": 500, "memory_bytes": 10, "devices": [{"kind": "DEVICE_KIND_GPU", "count": 1}]}
+        job = self.job("a", count=2, resources=resources)
+
+        def function(round):
+            root, east, rack, west, other = round.domains
+            self.assertEqual((root.path, rack.path, other.path), ("", "hall=east/rack=r", "hall=west/rack=r"))
+            self.assertEqual((rack.level, rack.name, rack.levels, rack.parent), ("rack", "r", {"hall", "rack"}, east))
+            self.assertEqual((root.children, root.leaves), ([east, west], [rack, other]))
+            self.assertEqual([round.domains_of(node) for node in round.nodes[2:]], [[east, rack], []])
+            for task, node in zip(job.tasks, rack.nodes):
+                round.place(task, node)
+            self.assertEqual([one.device_milli for one in round.domains], [14000, 6000, 6000, 4000, 4000])
+            round.unplace(job.tasks[1])
+            round.unplace(job.tasks[1])
+            self.assertEqual((rack.cpu_milli, rack.memory_bytes, rack.device_milli), (3500, 190, 7000))
+            round.unplace(job.tasks[0])
+
+        self.assertEqual((self.decide(function, job), job._reason), ([], ""))
+
+    def test_only_mandatory_levels_are_required(self):
+        job = self.job("a", topology={"within": "hall", "pack": "rack"})
+        job.message.spec.topology.MergeFrom(message("Topology", pack="row", required=True))
+        self.assertEqual((job.required_levels, job.tasks[0].required_levels), ({"row"}, {"hall"}))
+
+    def test_a_scheduler_keeps_its_own_values_under_the_names_of_topology(self):
+        job = self.job("a", {})
+
+        def function(round):
+            round.domains = round.domains_of = round.unplace = job.required_levels = job.tasks[0].required_levels = 7
+            round.place(job.tasks[0], round.nodes[0])
+            self.assertEqual((round.domains, job.required_levels, job.tasks[0].required_levels), (7, 7, 7))
+
+        self.assertEqual(len(self.decide(function, job)), 1)
+
+    def test_a_node_that_cannot_attach_fits_only_tasks_without_pooled_amounts(self):
+        for condition in "attach", "detach":
+            self.node(conditions=[{"name": condition}])
+            for amount in "memory_bytes", "pooled_memory_bytes", "pooled_storage_bytes":
+                task = self.job(amount, resources={amount: 1}).tasks[0]
+                self.assertEqual(self.free().fits(task), amount == "memory_bytes")
+
     def test_selectors(self):
         for holds, terms in (True, "zone zone=a zone!=b !rack a100 name==n rack|h100"), (False, "!zone a10 name!=n rack=a"):
             for term in terms.split():

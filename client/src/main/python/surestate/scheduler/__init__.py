@@ -8,6 +8,7 @@ run("mine", schedule)
 """
 
 from ._connection import Connection
+from ._domains import TopologyDomain
 from ._jobs import PendingJob, Task
 from ._nodes import Node
 from ._proto import message
@@ -15,4 +16,15 @@ from ._round import Round
 from ._running import RunningJob
 from ._scheduler import Scheduler, run
 
-__all__ = ["Connection", "Node", "PendingJob", "Round", "RunningJob", "Scheduler", "Task", "message", "run"]
+__all__ = [
+    "Connection",
+    "Node",
+    "PendingJob",
+    "Round",
+    "RunningJob",
+    "Scheduler",
+    "Task",
+    "TopologyDomain",
+    "message",
+    "run",
+]

@@ -44,6 +44,11 @@ class Task:
         # Equal for tasks that fit the same nodes.
         self._shape = shape
 
+    @cached_property
+    def required_levels(self) -> frozenset[str]:
+        """The topology levels of which one domain must hold its whole group, by the group's own constraints."""
+        return _required_levels(self.group.topology)
+
 
 class PendingJob:
     """A job that waits for a placement. message is its Job message."""
@@ -103,6 +108,11 @@ class PendingJob:
         ]
 
     @cached_property
+    def required_levels(self) -> frozenset[str]:
+        """The topology levels of which one domain must hold all its groups together."""
+        return _required_levels(self.message.spec.topology)
+
+    @cached_property
     def needs_builtin(self) -> bool:
         """Whether it has topology rules, spares, or requests beyond cores, memory and devices."""
         spec = self.message.spec
@@ -140,6 +150,10 @@ def is_schedulable(job: Message) -> bool:
 
 def version(job: Message) -> tuple[int, int, int]:
     return job.generation, job.status.attempt, job.status.phase
+
+
+def _required_levels(topology: Message) -> frozenset[str]:
+    return frozenset({topology.within, topology.pack if topology.required else ""} - {""})
 
 
 def _shape(group: Message) -> bytes:

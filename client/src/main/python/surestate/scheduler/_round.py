@@ -11,6 +11,7 @@ from functools import cached_property
 
 from .._errors import SurestateError
 from ._cache import Cache
+from ._domains import TopologyDomain, build_tree
 from ._jobs import RUNNING, PendingJob, Task, is_builtin_only
 from ._nodes import Node
 from ._proto import Message, enum, message
@@ -71,6 +72,21 @@ class Round:
     def _own(self) -> dict[RunningJob, None]:
         return {job: None for job in self._cache.running() if self._cache.is_own(job.message) and not self._moves}
 
+    @cached_property
+    def domains(self) -> list[TopologyDomain]:
+        """The whole cluster and the domains of its nodes, each before those inside it."""
+        return list(self._domain_root._walk())
+
+    def domains_of(self, node: Node) -> list[TopologyDomain]:
+        """Returns the node's domains from the outermost level down, without the whole cluster."""
+        if self._nodes.get(node.name) is not node:
+            raise ValueError(f"node: {node.name} (expected: one of this round)")
+        return self._domain_root._descend(node)
+
+    @cached_property
+    def _domain_root(self) -> TopologyDomain:
+        return build_tree(self._nodes.values())
+
     def place(self, task: Task, node: Node, devices: Collection[int] | None = None) -> None:
         """Gives the task cores, memory and devices of a node that it fits, and deducts them.
 
@@ -89,6 +105,16 @@ class Round:
         placement = message("Placement", group=task.group.name, index=task.index, node=node.name, claim=claim)
         placement.node_epoch = node.message.status.epoch
         self._take(task.job, placement)
+
+    def unplace(self, task: Task) -> None:
+        """Gives back what the task has got in this round, if anything."""
+        self._require_offered(task.job)
+        placement = self._placed.get(task.job, {}).pop((task.group.name, task.index), None)
+        if placement is not None:
+            self._add(placement.node, placement.claim, 1)
+            self._misfits.clear()
+            if not self._placed[task.job]:
+                del self._placed[task.job]
 
     def place_builtin(self, job: PendingJob, nodes: Iterable[Node] | None = None) -> bool:
         """Has the built-in placer place the whole job, on any nodes or on these, or leaves it pending with a reason."""

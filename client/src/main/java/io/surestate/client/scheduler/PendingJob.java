@@ -104,6 +104,11 @@ public final class PendingJob {
         return tasks;
     }
 
+    /** Returns the topology levels of which one domain must hold all its groups together. */
+    public Set<String> requiredLevels() {
+        return Task.levelsRequiredBy(message.getSpec().getTopology());
+    }
+
     /** Whether it has topology rules, spares, or requests beyond cores, memory and devices. */
     public boolean needsBuiltin() {
         return message.getSpec().getTopology().getSerializedSize() > 0

@@ -48,6 +48,7 @@ public final class Round {
     private final Map<PendingJob, String> reasons = new HashMap<>();
     private final Victims victims;
     private Optional<Set<RunningJob>> own = Optional.empty();
+    private List<TopologyDomain> domains = List.of();
 
     /** The placer's reasons by request, until resources are given back. */
     private final Map<Object, String> misfits = new HashMap<>();
@@ -96,6 +97,22 @@ public final class Round {
     /** Those that take tasks, by name. */
     public List<Node> nodes() {
         return nodes;
+    }
+
+    /** Returns the whole cluster and the domains of its nodes, each before those inside it. */
+    public List<TopologyDomain> domains() {
+        if (domains.isEmpty()) {
+            domains = TopologyDomain.buildTree(nodes).walk().toList();
+        }
+        return domains;
+    }
+
+    /** Returns the node's domains from the outermost level down, without the whole cluster. */
+    public List<TopologyDomain> domainsOf(Node node) {
+        if (!node.equals(byName.get(node.name()))) {
+            throw new IllegalArgumentException(Names.message("node", node.name(), "one of this round"));
+        }
+        return domains().get(0).descend(node);
     }
 
     /** Cluster time. */
@@ -194,6 +211,19 @@ public final class Round {
                         .setNodeEpoch(node.message().getStatus().getEpoch())
                         .setClaim(claim)
                         .build());
+    }
+
+    /** Gives back what the task has got in this round, if anything. */
+    public void unplace(Task task) {
+        requireOffered(task.job());
+        placed.computeIfPresent(task.job(), (job, placements) -> {
+            Placement undone = placements.remove(new Slot(task.group().getName(), task.index()));
+            if (undone != null) {
+                add(undone, 1);
+                misfits.clear();
+            }
+            return placements.isEmpty() ? null : placements;
+        });
     }
 
     /** Has the built-in placer place the whole job. If it cannot, the job is left pending with the placer's reason. */

@@ -4,6 +4,10 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.Topology;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One task of a pending job. */
 public final class Task {
@@ -44,6 +48,12 @@ public final class Task {
                                 one.getUnits() > 0 || !one.getDeviceClass().isEmpty());
     }
 
+    static Set<String> levelsRequiredBy(Topology topology) {
+        return Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")
+                .filter(level -> !level.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
     public PendingJob job() {
         return job;
     }
@@ -60,6 +70,11 @@ public final class Task {
     /** Returns whether its elastic group can start without it. */
     public boolean optional() {
         return index >= GroupSize.min(group);
+    }
+
+    /** Returns the topology levels of which one domain must hold its whole group, by the group's own constraints. */
+    public Set<String> requiredLevels() {
+        return levelsRequiredBy(group.getTopology());
     }
 
     public long cpuMilli() {

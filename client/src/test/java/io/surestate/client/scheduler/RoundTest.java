@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceKind;
@@ -14,10 +15,13 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
+import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +93,85 @@ class RoundTest {
         assertThat(decisions.get(0).gang().getPlacements(0).getClaim().getDevicesList())
                 .extracting(DeviceShare::getOrdinal)
                 .containsExactly(0, 2);
+    }
+
+    private void addNode(String name, Consumer<io.surestate.api.v1.Node.Builder> change) {
+        var node = cache.nodes().get("n").message().toBuilder().setName(name);
+        change.accept(node);
+        cache.apply(List.of(WatchEvent.newBuilder().setNode(node).build()), 2);
+    }
+
+    @Test
+    void domainsFormATreeWhoseAmountsFollowTheRound() {
+        Map.of("a", "east", "b", "west", "c", "east")
+                .forEach((name, hall) -> addNode(name, node -> {
+                    node.getSpecBuilder().setMemoryBytes(100).addNumaBuilder().addCoreIds(0);
+                    node.getSpecBuilder().addDomainsBuilder().setLevel("hall").setName(hall);
+                    node.getSpecBuilder().addDomainsBuilder().setLevel("rack").setName("r");
+                }));
+        running("old", "mine", 0);
+        PendingJob job = job("a", 2, 0, GPU);
+
+        List<Round.Decision> decisions = decide(round -> {
+            List<TopologyDomain> all = round.domains();
+            TopologyDomain rack = all.get(2);
+            assertThat(all)
+                    .map(TopologyDomain::path)
+                    .containsExactly("", "hall=east", "hall=east/rack=r", "hall=west", "hall=west/rack=r");
+            assertThat(tuple(rack.level(), rack.name(), rack.cpuMilli(), rack.memoryBytes()))
+                    .isEqualTo(tuple("rack", "r", 2_000L, 200L));
+            assertThat(rack.levels()).containsOnly("hall", "rack");
+            assertThat(rack.parent()).contains(all.get(1));
+            assertThat(all.get(0).children()).containsExactly(all.get(1), all.get(3));
+            assertThat(all.get(0).leaves()).containsExactly(rack, all.get(4));
+            assertThat(round.domainsOf(round.nodes().get(2))).containsExactly(all.get(1), rack);
+            assertThat(round.domainsOf(round.nodes().get(3))).isEmpty();
+            job.tasks().forEach(task -> round.place(task, rack.nodes().get(task.index())));
+            assertThat(all).map(TopologyDomain::deviceMilli).containsExactly(13_000L, 6_000L, 6_000L, 4_000L, 4_000L);
+            round.unplace(job.tasks().get(1));
+            assertThat(rack.deviceMilli()).isEqualTo(7_000);
+            job.tasks().forEach(round::unplace);
+            round.preempt(round.preemptible().get(0));
+            assertThat(all.get(0).deviceMilli()).isEqualTo(16_000);
+        });
+
+        assertThat(decisions).singleElement().matches(Round.Decision::preempts);
+        assertThat(job.reason).isEmpty();
+    }
+
+    @Test
+    void onlyMandatoryLevelsAreRequired() {
+        Job.Builder message = job("a", 1, 0).message().toBuilder();
+        message.getSpecBuilder().getTopologyBuilder().setPack("row").setRequired(true);
+        message.getSpecBuilder()
+                .getGroupsBuilder(0)
+                .getTopologyBuilder()
+                .setWithin("hall")
+                .setPack("rack");
+        PendingJob job = new PendingJob(message.build(), cache.clock());
+
+        assertThat(job.requiredLevels()).containsOnly("row");
+        assertThat(job.tasks().get(0).requiredLevels()).containsOnly("hall");
+    }
+
+    @Test
+    void aNodeThatCannotAttachFitsOnlyTasksWithoutPooledAmounts() {
+        Task plain = job("a", 1, 0, GPU).tasks().get(0);
+        List<Task> pooled = Stream.of(
+                        Resources.newBuilder().setPooledMemoryBytes(1),
+                        Resources.newBuilder().setPooledStorageBytes(1))
+                .map(request -> new Task(
+                        plain.job(),
+                        plain.group().toBuilder().setResources(request).build(),
+                        0))
+                .toList();
+        for (String condition : List.of(AttachConditions.ATTACH, AttachConditions.DETACH)) {
+            addNode(
+                    condition,
+                    node -> node.getStatusBuilder().addConditionsBuilder().setName(condition));
+            assertThat(cache.nodes().get(condition).fits(plain)).isTrue();
+            assertThat(pooled).noneMatch(cache.nodes().get(condition)::fits);
+        }
     }
 
     @Test
