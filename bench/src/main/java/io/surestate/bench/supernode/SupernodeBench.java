@@ -8,6 +8,7 @@ import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.batch.JobLog;
+import io.surestate.sim.external.SchedulerFailure;
 import io.surestate.sim.site.Site;
 import io.surestate.sim.trace.TraceException;
 import java.io.IOException;
@@ -79,6 +80,12 @@ public final class SupernodeBench implements Runnable {
             description = "Queue settings or other objects, as for ssctl apply. Repeat it to compare them; '' is none.")
     private List<String> rules = List.of("");
 
+    @Option(
+            names = "--scheduler",
+            paramLabel = "COMMAND",
+            description = "Your own scheduler, as for ssctl simulate. Default: the servers' scheduler.")
+    private String scheduler = "";
+
     @Option(names = "--seeds", split = ",", paramLabel = "SEED", description = "Seeds of each row. Default: 1,2,3.")
     private List<Long> seeds = List.of(1L, 2L, 3L);
 
@@ -121,9 +128,15 @@ public final class SupernodeBench implements Runnable {
         long end = hours == 0
                 ? mix.endMillis()
                 : mix.warmUpMillis() + Duration.ofHours(hours).toMillis();
-        return sbatch
-                ? new SbatchRun(row.scenario().racks(), mix).play(end)
-                : new VirtualRun(row.scenario(), mix, seed).play(end);
+        if (sbatch) {
+            return new SbatchRun(row.scenario().racks(), mix).play(end);
+        }
+        VirtualRun run = new VirtualRun(row.scenario(), mix, seed);
+        try {
+            return scheduler.isEmpty() ? run.play(end) : run.play(end, scheduler);
+        } catch (SchedulerFailure failed) {
+            throw new ParameterException(spec.commandLine(), "--scheduler: " + failed.getMessage(), failed);
+        }
     }
 
     /** Checks all arguments before the first run. */

@@ -12,6 +12,7 @@ import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.sim.driver.ReplayHooks;
 import io.surestate.sim.driver.SimulatedJob;
+import io.surestate.sim.external.ExternalScheduler;
 import io.surestate.sim.site.Site;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,14 @@ final class VirtualRun implements ReplayHooks {
         this.packing = new Packing(racks, mix.warmUpMillis());
         this.limits = new SplittableRandom(seed).split();
         this.failures = limits.split();
+    }
+
+    /** Plays the mix on the user's scheduler that this command line starts. */
+    Packing play(long endMillis, String command) {
+        try (ExternalScheduler scheduler = new ExternalScheduler(command, cluster)) {
+            driver.delegateTo(scheduler);
+            return play(endMillis);
+        }
     }
 
     Packing play(long endMillis) {

@@ -9,11 +9,13 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;
+import io.surestate.sim.external.ExternalScheduler;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -70,6 +72,7 @@ public final class ReplayDriver {
             new TreeSet<>(Comparator.comparingLong(End::millis).thenComparing(End::uid));
     private final PriorityQueue<Action> actions =
             new PriorityQueue<>(Comparator.comparingLong(Action::millis).thenComparingLong(Action::order));
+    private Optional<ExternalScheduler> external = Optional.empty();
     private long actionsAdded;
     private boolean passDue;
 
@@ -86,6 +89,11 @@ public final class ReplayDriver {
         this.hooks = hooks;
     }
 
+    /** Lets a user's scheduler take the place of the queue. The caller does so before the first job, and closes it. */
+    public void delegateTo(ExternalScheduler other) {
+        external = Optional.of(other);
+    }
+
     /** Returns the queue, which knows the cluster as of the last {@link #pass} or {@link #sync}. */
     public ClusterQueue queue() {
         return queue;
@@ -98,7 +106,9 @@ public final class ReplayDriver {
 
     /** Submits a job now, and returns its uid. */
     public String submit(Job job, SimulatedJob model) {
-        String uid = cluster.submit(job).getUid();
+        String uid = external.isPresent()
+                ? external.get().submit(job)
+                : cluster.submit(job).getUid();
         unfinished.put(uid, model);
         passDue = true;
         return uid;
@@ -222,7 +232,7 @@ public final class ReplayDriver {
 
     /** Runs the scheduler now, for a caller that needs its decisions before time goes on. */
     public void pass() {
-        scheduler.settle(this::committing);
+        external.ifPresentOrElse(other -> other.settle(this::committing), () -> scheduler.settle(this::committing));
         passDue = false;
         hooks.afterPass();
     }
@@ -234,7 +244,11 @@ public final class ReplayDriver {
                 Math.min(queue.nextDomainWaitEndMillis(), cluster.timeMillis() + TICK_MILLIS));
         long end = ends.isEmpty() ? Long.MAX_VALUE : ends.first().millis();
         long action = actions.isEmpty() ? Long.MAX_VALUE : actions.element().millis();
-        return Math.min(Math.min(end, action), hooks.wakeMillis(waiting() > 0 ? timer : Long.MAX_VALUE));
+        long wake = external.map(ExternalScheduler::wakeMillis)
+                .filter(millis -> millis > cluster.timeMillis())
+                .orElse(Long.MAX_VALUE);
+        return Math.min(
+                Math.min(Math.min(end, action), wake), hooks.wakeMillis(waiting() > 0 ? timer : Long.MAX_VALUE));
     }
 
     private void moveClock(long millis) {

@@ -2,6 +2,8 @@ package io.surestate.sim.external;
 
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.SchedulerMessage;
 import io.surestate.api.v1.SimulatorMessage;
@@ -13,18 +15,25 @@ import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * One run of a user's scheduler on a virtual cluster. It receives the changes as from a watch, and the ledger checks its plans. A
  * method throws {@link SchedulerFailure} if the run cannot go on. Not thread-safe.
  */
 public final class ExternalScheduler implements AutoCloseable {
+    private static final int ROUNDS_AT_ONCE_MAX = 1_000;
+
     private final VirtualCluster cluster;
     private final SchedulerProcess process;
     private final String name;
     private final BuiltinPlacer placer = new BuiltinPlacer();
     private final WatchResponse.Builder changes = WatchResponse.newBuilder();
+    private final Map<String, NodeState> nodeStates = new HashMap<>();
     private long wakeMillis;
 
     /** Starts the command. The jobs that the cluster has by now stay as they are, and the scheduler sees only their allocations. */
@@ -38,7 +47,7 @@ public final class ExternalScheduler implements AutoCloseable {
             throw failed;
         }
         for (NodeEntry entry : cluster.state().nodes()) {
-            changes.addEventsBuilder().setNode(entry.node());
+            noteNode(entry.node());
             entry.allocations().forEach(held -> changes.addEventsBuilder().setAllocation(held));
         }
         cluster.onChange(this::note);
@@ -53,6 +62,16 @@ public final class ExternalScheduler implements AutoCloseable {
             changes.addEventsBuilder().setAllocation(put.allocation());
         } else if (change instanceof Change.AllocationRemoved removed) {
             changes.addEventsBuilder().setAllocationReleased(removed.allocation());
+        } else if (change instanceof Change.NodePut put) {
+            noteNode(put.node());
+        }
+    }
+
+    /** Each report of tasks writes its node too, but only a failure or a return matters to the scheduler. */
+    private void noteNode(Node node) {
+        NodeState state = node.getStatus().getState();
+        if (nodeStates.put(node.getName(), state) != state) {
+            changes.addEventsBuilder().setNode(node);
         }
     }
 
@@ -103,6 +122,26 @@ public final class ExternalScheduler implements AutoCloseable {
         } catch (ClusterRefusal refused) {
             throw new SchedulerFailure("made a plan that the ledger refuses: " + refused.getMessage());
         }
+    }
+
+    /** Commits rounds until one preempts nothing. Tasks start and stop at once. The listener sees each plan before its commit. */
+    public void settle(Consumer<Plan> committing) {
+        for (int rounds = 0; rounds < ROUNDS_AT_ONCE_MAX; rounds++) {
+            List<GangPlacement> gangs = round();
+            for (GangPlacement gang : gangs) {
+                Set<String> victims = cluster.victims(List.of(gang));
+                committing.accept(Plan.newBuilder().addGangs(gang).build());
+                commit(gang);
+                victims.forEach(cluster::stop);
+                if (gang.getPlacementsCount() > 0) {
+                    cluster.start(gang.getJobUid());
+                }
+            }
+            if (gangs.stream().allMatch(gang -> gang.getEvictionsCount() == 0)) {
+                return;
+            }
+        }
+        throw new SchedulerFailure("preempts in round after round (expected: it lets the jobs that it places run)");
     }
 
     @Override
