@@ -37,6 +37,10 @@ enum Library {
         return this == JAVA ? java(FifoScheduler.class.getName()) : python("testkit/src/test/python/fifo_scheduler.py");
     }
 
+    List<String> rackPack() throws IOException, InterruptedException {
+        return this == JAVA ? java(RackScheduler.class.getName()) : python("conf/examples/scheduler/rack_pack.py");
+    }
+
     /** Returns a scheduler that preempts jobs once they have had so many GPU hours. */
     List<String> tiresias(String hours) throws IOException, InterruptedException {
         return this == JAVA

@@ -156,6 +156,44 @@ class SchedulerLibraryTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    void packsByRack(Library library) throws Exception {
+        List<String> command = library.rackPack();
+        scheduler = "rack-pack";
+        startServers(1);
+        closing(ProcessCluster.of(layout)).startFakeNodes("fakes", "4xnvl72");
+        await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 72);
+        String tray = FOREVER + ", resources: {devices: [{kind: GPU, count: 4}]}, count: ";
+        String wide = submit("wide", "topology: {within: nvlink}", tray + 19);
+        String apart = submit("apart", "", tray + "2, topology: {spread: nvlink}");
+        String sliced = submit("sliced", "", tray + "32, topology: {sliceTasks: 16, sliceLevel: nvlink}");
+        String pair = submit("pair", "", tray + 2);
+        String split = submit("split", "", tray + 21);
+        String whole = submit("whole", "", tray + "16, topology: {pack: nvlink, required: true}");
+        String spread = submit("spread", "", FOREVER + ", count: 3, topology: {spread: node}");
+
+        start(command, Map.of());
+
+        awaitRacks(sliced, "0".repeat(16) + "1".repeat(16));
+        awaitRacks(pair, "00");
+        awaitRacks(split, "2".repeat(18) + "333");
+        awaitRacks(spread, "000");
+        assertThat(nodesOf(spread)).doesNotHaveDuplicates();
+        List.of(wide, whole).forEach(uid -> awaitReason(uid, "no nvlink has room"));
+        awaitReason(apart, "spreads only over nodes");
+        ssctl("job cancel sliced");
+        awaitPhase(whole, JobPhase.JOB_PHASE_RUNNING);
+    }
+
+    /** Each digit is the rack of one rank. */
+    private void awaitRacks(String uid, String racks) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(nodesOf(uid))
+                        .map(node -> "" + Integer.parseInt(node.replaceAll("\\D", "")) / 18)
+                        .containsExactly(racks.split("")));
+    }
+
+    @ParameterizedTest
     @EnumSource
     void placesEveryKindOfJobWithoutAConflict(Library library) throws Exception {
         List<String> command = library.bestFit();

@@ -137,6 +137,12 @@ class SchedulerTraceTest {
     }
 
     @Test
+    void theRackSchedulerHasAtMostFiftyLines() throws IOException {
+        assertThat(Files.readAllLines(Repository.file("conf/examples/scheduler/rack_pack.py")))
+                .hasSizeLessThanOrEqualTo(50);
+    }
+
+    @Test
     void theManualBeginsWithTheExample() throws IOException {
         String example = Files.readString(Repository.file("conf/examples/scheduler/best_fit.py"));
         assertThat(example.lines()).hasSizeLessThan(50);
