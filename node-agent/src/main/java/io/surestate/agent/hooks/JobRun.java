@@ -66,6 +66,10 @@ final class JobRun {
         return phase.compareTo(Phase.OPEN) <= 0 && prologError.isEmpty();
     }
 
+    boolean ignoresCordons() {
+        return tasks.values().stream().anyMatch(DesiredTask::getIgnoreCordons);
+    }
+
     boolean allEnded() {
         return ended.containsAll(tasks.keySet());
     }

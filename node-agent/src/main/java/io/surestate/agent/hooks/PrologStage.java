@@ -137,7 +137,7 @@ final class PrologStage implements TaskStage {
         if (run.allEnded()) {
             run.phase = Phase.DONE;
         } else if (node.isChecked() && node.cordons().isPresent()) {
-            run.failedCheck = node.failure().filter(any -> node.cordons().orElseThrow());
+            run.failedCheck = node.failure().filter(any -> node.cordons().orElseThrow() && !run.ignoresCordons());
             if (run.failedCheck.isPresent()) {
                 run.phase = Phase.DONE;
             } else {

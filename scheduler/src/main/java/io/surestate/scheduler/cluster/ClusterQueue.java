@@ -163,13 +163,14 @@ public final class ClusterQueue {
                 new HeadReservations(tracker, planner, ends),
                 new SearchBudget(),
                 new WaitClassifier(tracker, planner),
+                new CordonedStarts(tracker, pending),
                 explains);
         this.preemptor = new Preemptor(tracker, pending);
         this.successors = new Successors(tracker, pending);
         this.growth = new Growth(tracker, scheduler, backoff);
         this.replacements = new Replacements(tracker, scheduler, backoff);
         this.preallocator = new Preallocator(tracker, pending);
-        this.waits = new WaitExplainer(pending, preemptor.blocked(), this::head);
+        this.waits = new WaitExplainer(pending, preemptor.blocked(), parts.cordoned(), this::head);
     }
 
     /**
@@ -379,7 +380,7 @@ public final class ClusterQueue {
         if (learns && !reserved.isEmpty() && size() > 1) {
             wakeAt = Math.min(wakeAt, timestamp() + REORDER_MILLIS);
         }
-        return dequeue(started);
+        return started.isEmpty() ? parts.cordoned().place(calendar, head, signals) : dequeue(started);
     }
 
     private List<GangPlacement> preempt(ReservationCalendar calendar) {

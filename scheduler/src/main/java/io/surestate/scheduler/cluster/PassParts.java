@@ -21,4 +21,5 @@ record PassParts(
         HeadReservations heads,
         SearchBudget budget,
         WaitClassifier waits,
+        CordonedStarts cordoned,
         boolean explains) {}

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * within the {@link PassRestrictions}, and {@link PassReservations} protects the jobs that are blocked. Single use.
  */
 final class SchedulingPass implements Capacity {
-    private static final int GANGS_PER_PLAN_MAX = 256;
+    static final int GANGS_PER_PLAN_MAX = 256;
 
     private final PassParts parts;
     private final UsageTracker tracker;

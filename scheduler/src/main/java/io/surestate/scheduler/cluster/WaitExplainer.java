@@ -22,15 +22,21 @@ import java.util.function.Supplier;
 public final class WaitExplainer {
     private final PendingJobs pending;
     private final BlockedPreemptions blocked;
+    private final CordonedStarts cordoned;
     private final Supplier<Optional<BackfillReservation>> head;
     /** Maps the uid of each job whose last plan the ledger refused to the ledger's message. */
     private final Map<String, String> conflicts = new ConcurrentHashMap<>();
     /** Records why the head did not fit. Its request class cannot, because that also records the failures of jobs behind it. */
     private volatile Optional<RequestClass.Failure> headFailure = Optional.empty();
 
-    WaitExplainer(PendingJobs pending, BlockedPreemptions blocked, Supplier<Optional<BackfillReservation>> head) {
+    WaitExplainer(
+            PendingJobs pending,
+            BlockedPreemptions blocked,
+            CordonedStarts cordoned,
+            Supplier<Optional<BackfillReservation>> head) {
         this.pending = pending;
         this.blocked = blocked;
+        this.cordoned = cordoned;
         this.head = head;
     }
 
@@ -84,9 +90,10 @@ public final class WaitExplainer {
     }
 
     private Optional<RequestClass.Failure> failure(PendingJobs.Entry entry) {
-        Optional<RequestClass.Failure> limit = entry.limited().failure();
-        if (limit.isPresent()) {
-            return limit;
+        Optional<RequestClass.Failure> known =
+                entry.limited().failure().or(() -> cordoned.failure(entry.job().getUid()));
+        if (known.isPresent()) {
+            return known;
         }
         return head.get()
                         .filter(own -> own.job().getUid().equals(entry.job().getUid())

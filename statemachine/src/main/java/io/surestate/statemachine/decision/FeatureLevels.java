@@ -248,6 +248,9 @@ public final class FeatureLevels {
     /** A node that cannot attach or detach gets no further amount of a fabric pool. */
     public static final int ATTACH_CONDITIONS = 12;
 
+    /** A job can start on cordoned nodes, and stay on drained ones. */
+    public static final int IGNORED_CORDONS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

@@ -12,6 +12,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
+import io.surestate.statemachine.ledger.Cordons;
 import io.surestate.statemachine.state.JobEntry;
 
 /**
@@ -31,7 +32,10 @@ final class PrologFailures {
         } else if (report.getProlog() == PrologResult.PROLOG_RESULT_FAILED) {
             task.setReason(Tasks.cut(HookFailures.ofProlog(report.getReason())));
             HealthEdit.apply(txn, node, health -> health.prologFailed(source(entry.job()), report.getReason()));
-            count(txn, entry, task.getNode());
+            // A job that is sent to suspect nodes must not reopen them by failing there.
+            if (!Cordons.areIgnoredBy(txn.state(), entry.job().getUid())) {
+                count(txn, entry, task.getNode());
+            }
         }
     }
 

@@ -53,7 +53,7 @@ final class AllocationWriter {
         for (int i = 0; i < gang.getPlacementsCount(); i++) {
             conflicts.aboutPlacement(i);
             Placement placement = assigned(gang.getPlacements(i));
-            usable(placement)
+            usable(placement, false)
                     .filter(node -> form.check(placement, node)
                             && takesSomething(placement)
                             && fits(placement.getClaim(), node))
@@ -92,7 +92,10 @@ final class AllocationWriter {
                         .map(Task::getAttempt)
                         .orElse(job.getStatus().getAttempt());
         boolean spare = GroupSize.isSpare(group, placement.getIndex());
-        usable(placement)
+        usable(
+                        placement,
+                        state == AllocationState.ALLOCATION_STATE_BOUND
+                                && Cordons.areIgnoredBy(txn.state(), job.getUid()))
                 .filter(node -> form.check(placement, node)
                         && (txn.hasLevel(FeatureLevels.BATCH_JOBS)
                                 ? claims.check(placement, group, node)
@@ -125,7 +128,7 @@ final class AllocationWriter {
                         .build();
     }
 
-    private Optional<NodeEntry> usable(Placement placement) {
+    private Optional<NodeEntry> usable(Placement placement, boolean ignoresCordon) {
         String name = placement.getNode();
         Optional<NodeEntry> node = txn.state().node(name);
         if (node.isEmpty()) {
@@ -142,7 +145,8 @@ final class AllocationWriter {
                     Long.toString(epoch));
             return Optional.empty();
         }
-        return NodeEligibility.check(conflicts, node.get()) ? node : Optional.empty();
+        boolean exempt = ignoresCordon && node.get().schedulableIgnoringCordon();
+        return exempt || NodeEligibility.check(conflicts, node.get()) ? node : Optional.empty();
     }
 
     private boolean takesSomething(Placement placement) {

@@ -20,7 +20,7 @@ public final class Drains {
     public static boolean anyDue(ClusterState state, long timeMillis) {
         return state.cordonedNodes().stream()
                 .filter(entry -> isDue(entry, timeMillis))
-                .anyMatch(entry -> entry.allocations().stream().anyMatch(Drains::stays));
+                .anyMatch(entry -> entry.allocations().stream().anyMatch(one -> mustLeave(state, one)));
     }
 
     /** Whether any drain deadline is pending. */
@@ -42,7 +42,7 @@ public final class Drains {
         txn.state().cordonedNodes().stream()
                 .filter(entry -> isDue(entry, txn.timeMillis()))
                 .flatMap(entry -> entry.allocations().stream())
-                .filter(Drains::stays)
+                .filter(one -> mustLeave(txn.state(), one))
                 .forEach(allocation -> owners.computeIfAbsent(owner(allocation), any -> new ArrayList<>())
                         .add(allocation));
         owners.values().stream().limit(limit).forEach(allocations -> end(txn, allocations));
@@ -78,7 +78,8 @@ public final class Drains {
         return cordon.getDrain() && cordon.getDeadlineMillis() != 0 && cordon.getDeadlineMillis() <= timeMillis;
     }
 
-    private static boolean stays(Allocation allocation) {
-        return allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND;
+    private static boolean mustLeave(ClusterState state, Allocation allocation) {
+        return allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND
+                && !Cordons.areIgnoredBy(state, allocation.getTask().getJobUid());
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.statemachine.state;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.CordonedNodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.AttestationState;
@@ -180,6 +181,13 @@ public final class NodeEntry {
     /** Whether its agent answers. */
     public boolean ready() {
         return node.getStatus().getState() == NodeState.NODE_STATE_READY;
+    }
+
+    /** Returns whether a job with {@code ignoreCordons} may start here. */
+    public boolean schedulableIgnoringCordon() {
+        return ready()
+                && !diskFull()
+                && (!cordoned() || CordonedNodes.obstacle(node.getStatus()).isEmpty());
     }
 
     /** Whether the node is cordoned. */

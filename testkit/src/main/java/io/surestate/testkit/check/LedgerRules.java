@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /**
  * Checks the ledger against an independent count of every change. No resource is allocated or nominated twice. Only
  * plans create allocations, whole gangs at a time, except nominations on failover or migration. Transitions follow the
- * state table. Nothing new is placed on a cordoned node. A task's allocation is freed only on proof. A waiting gang's
+ * state table. Nothing new is placed on a cordoned node, unless its job ignores cordons.
+ * A task's allocation is freed only on proof. A waiting gang's
  * nomination is bound in the entry that frees its last resource. Not thread-safe.
  */
 public final class LedgerRules {
@@ -63,6 +64,8 @@ public final class LedgerRules {
 
     /** Jobs that restart in place and still wait for replacements or their backoff. */
     private final Set<String> incomplete = new HashSet<>();
+
+    private final Set<String> ignoringCordons = new HashSet<>();
 
     public BudgetRules budgets() {
         return budgets;
@@ -100,6 +103,9 @@ public final class LedgerRules {
 
     private void followJob(Change change) {
         if (change instanceof Change.JobPut put) {
+            if (put.job().getSpec().getIgnoreCordons()) {
+                ignoringCordons.add(put.job().getUid());
+            }
             boolean stops = put.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING;
             JobStatus status = put.job().getStatus();
             if (status.hasRestart()
@@ -157,6 +163,10 @@ public final class LedgerRules {
             made.add(allocation.getId());
             boolean cordoned = Optional.ofNullable(nodes.get(allocation.getNode()))
                     .filter(node -> node.getStatus().hasCordon())
+                    .filter(node ->
+                            !ignoringCordons.contains(allocation.getTask().getJobUid())
+                                    || node.getStatus().getCordon().getPool()
+                                    || node.getStatus().getHealth().getRepairId() != 0)
                     .isPresent();
             if (cordoned) {
                 return Optional.of("made on cordoned node " + allocation.getNode() + ": " + allocation.getId());

@@ -37,5 +37,7 @@ public enum SimFeature {
     /** Some jobs forbid a second start, others roll back to earlier checkpoints, and the exits of tasks outlast a reboot. */
     RERUNS,
     /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes, have slices in them, and shrink by them. Whole domains are drained. */
-    FEW_DOMAINS
+    FEW_DOMAINS,
+    /** The jobs that {@link #RERUNS} forbids a second start also ignore cordons. */
+    IGNORED_CORDONS
 }

@@ -31,6 +31,8 @@ final class SimOperator {
     private final SimClient client;
     private final Faults faults;
     private final Set<String> keptOff = new TreeSet<>();
+    /** These machines of the pool were powered off, but their fence was refused. Nobody else powers them on again. */
+    private final Set<String> unfenced = new TreeSet<>();
 
     SimOperator(SimWorld world, SimClient client, Faults faults) {
         this.world = world;
@@ -45,6 +47,9 @@ final class SimOperator {
             } else {
                 client.look(state -> state.cordonedNodes()
                         .forEach(entry -> uncordon(entry.node().getName(), entry.draining())));
+                if (!unfenced.isEmpty()) {
+                    client.look(this::fenceAgain);
+                }
             }
             begin();
         });
@@ -158,6 +163,16 @@ final class SimOperator {
         }
     }
 
+    private void fenceAgain(ClusterState state) {
+        for (NodeEntry entry : state.nodes()) {
+            boolean stuck = entry.node().getStatus().getState() == NodeState.NODE_STATE_LOST
+                    && !entry.allocations().isEmpty();
+            if (stuck && unfenced.remove(entry.node().getName())) {
+                fence(entry.node().getName());
+            }
+        }
+    }
+
     private void fence(String name) {
         world.events().note("fence " + name);
         keptOff.add(name);
@@ -167,6 +182,10 @@ final class SimOperator {
         machines.stream().filter(SimNode::up).forEach(SimNode::powerOff);
         client.insist(Envelope.newBuilder().setFenceNode(FenceNode.newBuilder().setNode(name)), done -> {
             world.events().count(done.hasRejected() ? "fence-refused" : "fenced");
+            if (done.hasRejected()
+                    && world.nodes().stream().noneMatch(node -> node.name().equals(name))) {
+                unfenced.add(name);
+            }
             world.events().after(faults.over() ? 1 : faults.someTime(), "", () -> {
                 keptOff.remove(name);
                 world.nodes().stream().filter(node -> node.name().equals(name)).forEach(faults::bringBack);

@@ -1,6 +1,7 @@
 package io.surestate.testkit.sim;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.Names;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.log.v1.Envelope;
@@ -12,6 +13,7 @@ import java.util.Random;
 /** A user who requeues jobs from earlier checkpoint steps, kept or not, and releases those that this leaves held. Not thread-safe. */
 final class SimReruns {
     private static final int PAUSE_MILLIS = 4_000;
+    private static final long TIME_LIMIT_MILLIS = 3_600_000;
 
     private final SimWorld world;
 
@@ -30,6 +32,18 @@ final class SimReruns {
         } else if (spec.hasCheckpoint()) {
             spec.getCheckpointBuilder().setRollBackAfter(1);
             spec.getRetryBuilder().setMaxAttempts(Math.max(3, spec.getRetry().getMaxAttempts()));
+        }
+        return changed.build();
+    }
+
+    /** Lets a job ignore cordons where the servers would admit that. */
+    static Job ignoringCordons(Job job) {
+        Job.Builder changed = job.toBuilder();
+        JobSpec.Builder spec = changed.getSpecBuilder();
+        if (spec.getNoRequeue()
+                && (spec.getScheduler().isEmpty() || spec.getScheduler().equals(Names.SCHEDULER_DEFAULT))) {
+            spec.setIgnoreCordons(true)
+                    .setTimeLimitMillis(spec.getTimeLimitMillis() == 0 ? TIME_LIMIT_MILLIS : spec.getTimeLimitMillis());
         }
         return changed.build();
     }

@@ -11,6 +11,7 @@ import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.testkit.check.TaskRuns;
 import java.util.HashMap;
 import java.util.Map;
@@ -115,6 +116,12 @@ final class SimTasks {
                 .expect(
                         !job.getSpec().getNoRequeue() || ref.getAttempt() == 1,
                         "job " + job.getName() + " has noRequeue, and started again");
+        if (job.getSpec().getIgnoreCordons()) {
+            world.client()
+                    .look(state -> state.node(task.getAllocation().getNode())
+                            .filter(NodeEntry::cordoned)
+                            .ifPresent(closed -> world.events().count("cordon-ignored")));
+        }
         expectNone(runs.started(new TaskRuns.Run(node.machine(), task.getAllocation()), task.getResumeStep()));
     }
 

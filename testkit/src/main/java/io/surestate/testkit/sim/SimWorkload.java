@@ -64,6 +64,7 @@ final class SimWorkload {
         job = settings.has(SimFeature.JOB_CLASSES) ? SimClasses.classed(job, random) : job;
         job = world.budgets().varied(job);
         job = settings.has(SimFeature.RERUNS) ? SimReruns.varied(job, random) : job;
+        job = settings.has(SimFeature.IGNORED_CORDONS) ? SimReruns.ignoringCordons(job) : job;
         job = settings.has(SimFeature.FEW_DOMAINS) ? SimJobs.waitingForDomain(job) : job;
         job = settings.has(SimFeature.IMEX_CHANNELS) && sometimes(SimFeature.FEW_DOMAINS, 2)
                 ? SimJobs.sliced(job)

@@ -55,6 +55,25 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void onlyJobsThatIgnoreCordonsStartOnCordonedNodes() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, 12)
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(
+                                SimFeature.RERUNS,
+                                SimFeature.IGNORED_CORDONS,
+                                SimFeature.FEW_DOMAINS,
+                                SimFeature.IMEX_CHANNELS,
+                                SimFeature.NODE_POOL,
+                                SimFeature.ARRAYS,
+                                SimFeature.JOB_CLASSES))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+        assertThat(seen).contains("cordon-ignored");
+    }
+
+    @Test
+    @Tag("simulation")
     void jobsRollBackOrNeverStartTwice() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, 20)

@@ -79,6 +79,7 @@ public final class PendingJobs {
     private final TreeSet<Entry> byDomainWait = new TreeSet<>(
             Comparator.comparingLong((Entry entry) -> entry.domainWait().endMillis())
                     .thenComparingLong(Entry::id));
+    private final Map<Long, Entry> ignoringCordons = new LinkedHashMap<>();
     private long nextId;
     private long classesCreated;
     private boolean groups = true;
@@ -103,6 +104,11 @@ public final class PendingJobs {
 
     public Collection<RequestClass> classes() {
         return classes.values();
+    }
+
+    /** Returns the jobs with {@code ignoreCordons}, each in its first partition. */
+    public Collection<Entry> ignoringCordons() {
+        return ignoringCordons.values();
     }
 
     public long classesCreated() {
@@ -174,6 +180,9 @@ public final class PendingJobs {
 
     private void enqueue(Entry entry) {
         byId.put(entry.id(), entry);
+        if (entry.job().getSpec().getIgnoreCordons() && !entry.alternative()) {
+            ignoringCordons.put(entry.id(), entry);
+        }
         if (entry.domainWait().isActive()) {
             byDomainWait.add(entry);
         }
@@ -246,6 +255,7 @@ public final class PendingJobs {
 
     private void dequeue(Entry entry) {
         byId.remove(entry.id());
+        ignoringCordons.remove(entry.id());
         byDomainWait.remove(entry);
         queue.remove(entry.id());
         entry.requests().remove(JobFacts.shortestLimit(entry.job()), entry.alternative());

@@ -245,6 +245,7 @@ public final class UsageTracker {
                 || !AttachConditions.of(before.node().getStatus())
                         .equals(AttachConditions.of(after.node().getStatus()))
                 || before.cordoned() != after.cordoned()
+                || before.schedulableIgnoringCordon() != after.schedulableIgnoringCordon()
                 || !PoolMembers.member(before).equals(PoolMembers.member(after))
                 || !before.node()
                         .getStatus()

@@ -51,6 +51,9 @@ public final class JobAdmission {
                 .build();
         BatchAdmission.check(job);
         RestartAdmission.check(job.getSpec());
+        if (job.getSpec().getIgnoreCordons()) {
+            checkIgnoredCordons(job.getSpec());
+        }
         return job;
     }
 
@@ -101,6 +104,17 @@ public final class JobAdmission {
             spec.setTrusted(true).getGroupsBuilderList().forEach(group -> group.setTrusted(true));
         }
         return spec.build();
+    }
+
+    /** No drain ends such a job, so it must end by itself. Nothing that restarts or moves a gang uses cordoned nodes. */
+    private static void checkIgnoredCordons(JobSpec spec) {
+        if (spec.getTimeLimitMillis() == 0
+                || !spec.getNoRequeue()
+                || !spec.getScheduler().equals(Names.SCHEDULER_DEFAULT)
+                || spec.getRegionsCount() > 0) {
+            throw Problems.invalid(
+                    "ignoreCordons: true (expected: with timeLimit, noRequeue and the built-in scheduler, and without regions)");
+        }
     }
 
     private static StallPolicy stall(StallPolicy request) {

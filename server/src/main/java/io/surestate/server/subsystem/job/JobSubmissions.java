@@ -30,6 +30,11 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
                     ErrorCode.ERROR_CODE_PERMISSION_DENIED,
                     "class: none (expected: only in a job that an admin submits)");
         }
+        if (request.getSpec().getIgnoreCordons()) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                    "ignoreCordons: true (expected: only in a job that an admin submits)");
+        }
         return validated(request, tenant, principal);
     }
 

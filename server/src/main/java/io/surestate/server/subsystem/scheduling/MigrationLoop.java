@@ -175,6 +175,9 @@ public final class MigrationLoop implements Controller {
         if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING) {
             return Optional.of("it is being stopped");
         }
+        if (job.getSpec().getIgnoreCordons()) {
+            return Optional.of("it has ignoreCordons, so it runs to its end");
+        }
         if (job.getSpec().getNoRequeue()) {
             return Optional.of("it has noRequeue, so it runs to its end or to the deadline of the drain");
         }

@@ -14,12 +14,14 @@ import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExitCodes;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.RetryPolicy;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.server.api.Authorizer;
@@ -406,6 +408,26 @@ class JobAdmissionTest {
         Resources.Builder many = Resources.newBuilder();
         IntStream.range(0, 3).forEach(i -> many.addDevices(gpu(JobLimits.DEVICES_PER_TASK_MAX)));
         expectInvalid(group(group -> group.setResources(many)), "groups.g.resources.devices in all");
+    }
+
+    @Test
+    void onlyABoundedJobOfAnAdminIgnoresCordons() {
+        Consumer<JobSpec.Builder> test = spec ->
+                spec.setIgnoreCordons(true).setNoRequeue(true).clearRetry().setTimeLimitMillis(60_000);
+        Job job = spec(test);
+        admit(job);
+        assertThatThrownBy(() -> JobSubmissions.admit(
+                        job,
+                        "default",
+                        Identity.newBuilder().setRole(Role.ROLE_USER).build()))
+                .hasMessageContaining("that an admin submits");
+        Stream.<Consumer<JobSpec.Builder>>of(
+                        JobSpec.Builder::clearNoRequeue,
+                        JobSpec.Builder::clearTimeLimitMillis,
+                        spec -> spec.setScheduler("mine"),
+                        spec -> spec.addRegions("east"))
+                .forEach(wrong -> expectRefused(
+                        spec(test.andThen(wrong)), ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "ignoreCordons"));
     }
 
     @Test

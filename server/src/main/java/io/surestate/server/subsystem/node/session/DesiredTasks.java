@@ -219,6 +219,7 @@ final class DesiredTasks {
                 .setStarted(started(task.getState()))
                 .setStop(allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
                 .setCheckpointFirst(job.getStatus().getPlannedStop())
+                .setIgnoreCordons(job.getSpec().getIgnoreCordons())
                 .setGraceMillis(graceMillis(job.getSpec()))
                 .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
         if (!job.getPrincipal().equals(Roles.ANONYMOUS)) {

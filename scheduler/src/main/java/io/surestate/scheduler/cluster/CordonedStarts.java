@@ -1,0 +1,109 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.WaitReasons;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Places the queued jobs with {@code ignoreCordons} that a pass has left. Only its own view has cordoned nodes, so no other job can get
+ * one. Quotas and reservations apply, and nothing is preempted. Not thread-safe, except for {@link #failure}.
+ */
+final class CordonedStarts {
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private final Map<String, RequestClass.Failure> failures = new ConcurrentHashMap<>();
+
+    CordonedStarts(UsageTracker tracker, PendingJobs pending) {
+        this.tracker = tracker;
+        this.pending = pending;
+    }
+
+    /** Returns why such a job did not fit. The reason that the pass has found would blame the cordon. */
+    Optional<RequestClass.Failure> failure(String uid) {
+        return Optional.ofNullable(failures.get(uid));
+    }
+
+    /** Places the jobs that fit, and takes them out of the queue. */
+    List<GangPlacement> place(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
+        ClusterState state = tracker.state();
+        if (pending.ignoringCordons().isEmpty() || state.cordonedNodes().isEmpty()) {
+            failures.clear();
+            return List.of();
+        }
+        failures.keySet().removeIf(uid -> pending.named(uid).isEmpty());
+        scheduler.show(PlacementViews.ofOffers(
+                state,
+                state.nodes().stream()
+                        .filter(NodeEntry::schedulableIgnoringCordon)
+                        .map(node -> PlacementViews.offer(node, signals))
+                        .toList(),
+                Reserved.NOTHING));
+        TenantUsage usage = tracker.usage().overlay();
+        List<GangPlacement> gangs = new ArrayList<>();
+        int placements = 0;
+        for (PendingJobs.Entry entry : pending.ignoringCordons()) {
+            if (!gangs.isEmpty() && placements + entry.requests().places > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
+                break;
+            }
+            QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
+                    .place(entry.gang(tracker), entry.accounts(), usage, scope(entry.job(), calendar, head));
+            if (result.placement().isEmpty()) {
+                failures.put(entry.job().getUid(), explain(result.violation()));
+                continue;
+            }
+            GangPlacement gang = result.placement().orElseThrow();
+            usage.add(entry.accounts(), tracker.held(gang), 1, 1);
+            gangs.add(gang);
+            placements += gang.getPlacementsCount();
+            if (gangs.size() >= SchedulingPass.GANGS_PER_PLAN_MAX
+                    || tracker.imex().endsPlan(state, gang, gangs.size())) {
+                break;
+            }
+        }
+        gangs.forEach(gang -> pending.remove(gang.getJobUid()));
+        return gangs;
+    }
+
+    private NodeScope scope(Job job, ReservationCalendar calendar, Optional<BackfillReservation> head) {
+        long limit = JobFacts.limit(job);
+        NodeScope open = NodeScope.outside(calendar.closedTo(tracker.tree().path(job.getTenant()), limit))
+                .without(head.filter(other -> !other.job().getUid().equals(job.getUid())
+                                && !other.lendsTo(limit, limit, calendar.now()))
+                        .map(BackfillReservation::reserved)
+                        .orElse(Reserved.NOTHING));
+        return tracker.imex().narrow(tracker.state(), job, open);
+    }
+
+    private static RequestClass.Failure explain(Optional<TenantUsage.Violation> violation) {
+        return new RequestClass.Failure(
+                violation
+                        .map(TenantUsage.Violation::describe)
+                        .orElse("it ignores cordons, but its nodes are busy, reserved, in repair or not ready"),
+                violation.map(TenantUsage.Violation::waitReason).orElse(WaitReasons.of(WaitCode.WAIT_CODE_RESOURCES)),
+                violation,
+                false);
+    }
+}
