@@ -51,7 +51,7 @@ final class DeviceChecks {
                 remedies);
     }
 
-    private static String describe(List<Device> devices) {
+    static String describe(List<Device> devices) {
         Map<String, Integer> counts = new LinkedHashMap<>();
         devices.forEach(device -> counts.merge(
                 (device.getModel().isEmpty()

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Cordons the faulty nodes of a test, or none if more nodes would then be cordoned than {@code drainPercent} allows. */
 record FaultyNodeCordon(CliContext context, Session session) {
@@ -33,7 +34,17 @@ record FaultyNodeCordon(CliContext context, Session session) {
                         ListNodesResponse::getPage)
                 .forEach(page -> nodes.addAll(page.getNodesList()));
         nodes.removeIf(node -> node.getStatus().getState() == NodeState.NODE_STATE_PLANNED);
-        nodes.stream().filter(node -> node.getStatus().hasCordon()).forEach(node -> closed.add(node.getName()));
+        Set<String> before = nodes.stream()
+                .filter(node -> node.getStatus().hasCordon())
+                .map(Node::getName)
+                .collect(Collectors.toSet());
+        closed.stream()
+                .filter(before::contains)
+                .forEach(node -> context.err().println("ssctl: " + node + " keeps the cordon that it has"));
+        if (before.containsAll(closed)) {
+            return outcomes;
+        }
+        closed.addAll(before);
         long most = NodeLimits.share(nodes.size(), drainPercent());
         if (closed.size() > most) {
             context.err()
@@ -43,7 +54,7 @@ record FaultyNodeCordon(CliContext context, Session session) {
             return outcomes;
         }
         return outcomes.stream()
-                .map(one -> one.result().isBad() ? cordon(one) : one)
+                .map(one -> one.result().isBad() && !before.contains(one.node()) ? cordon(one) : one)
                 .toList();
     }
 
@@ -67,11 +78,7 @@ record FaultyNodeCordon(CliContext context, Session session) {
                     CordonNodeRequest.newBuilder()
                             .setHeader(session.header(""))
                             .setName(outcome.node())
-                            .setReason("ssctl node test --pairs: "
-                                    + outcome.result().label() + " in job "
-                                    + outcome.runs()
-                                            .get(outcome.runs().size() - 1)
-                                            .job())
+                            .setReason("ssctl node test --pairs: " + outcome.finding())
                             .build());
             return outcome.asCordoned();
         } catch (SurestateException refused) {

@@ -6,24 +6,37 @@ import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The test of one node.
  *
  * @param job the name of its probe; empty = none was submitted
+ * @param baseline is what the number of its devices was compared with
  */
-record NodeResult(String node, String job, List<Comparison> comparisons) {
+record NodeResult(String node, String job, List<Comparison> comparisons, Baseline baseline) {
     static NodeResult of(TestedNode node, Job job, ProbeOutput output) {
         List<Comparison> all = new ArrayList<>(DeviceChecks.of(node, output));
         all.addAll(RdmaChecks.of(node, output, job.getSpec().getNetwork().getIsolate()));
         all.addAll(MemoryChecks.of(
                 node, output, job.getSpec().getGroups(0).getResources().getMemoryBytes()));
         all.addAll(HostChecks.of(output));
-        return new NodeResult(node.name(), job.getName(), all);
+        return new NodeResult(node.name(), job.getName(), all, Baseline.NOTHING);
     }
 
     static NodeResult notRun(TestedNode node, String job, String remedy) {
-        return new NodeResult(node.name(), job, List.of(new Comparison("job", "", "nothing", List.of(remedy))));
+        return new NodeResult(
+                node.name(), job, List.of(new Comparison("job", "", "nothing", List.of(remedy))), Baseline.NOTHING);
+    }
+
+    NodeResult with(DeviceInventory.Finding inventory) {
+        return new NodeResult(
+                node,
+                job,
+                Stream.concat(comparisons.stream(), inventory.comparisons().stream())
+                        .toList(),
+                inventory.baseline());
     }
 
     boolean passed() {
@@ -41,6 +54,14 @@ record NodeResult(String node, String job, List<Comparison> comparisons) {
                         .forEach(remedy -> remedies.append(result.node + ", " + line.check() + ": " + remedy + "\n"));
             }
         }
+        String alone = results.stream()
+                .filter(result -> result.baseline == Baseline.NOTHING && result.passed())
+                .map(NodeResult::node)
+                .collect(Collectors.joining(","));
+        if (!alone.isEmpty()) {
+            remedies.append(
+                    alone + ": There was nothing to compare the number of devices with. Give --expect-devices.\n");
+        }
         long passed = results.stream().filter(NodeResult::passed).count();
         return table + (remedies.isEmpty() ? "" : "\n" + remedies) + "\n" + passed + " of "
                 + Words.counted(results.size(), "node") + " passed\n";
@@ -51,6 +72,7 @@ record NodeResult(String node, String job, List<Comparison> comparisons) {
             json.writeStringField("node", node);
             json.writeStringField("job", job);
             json.writeBooleanField("passed", passed());
+            json.writeStringField("comparedWith", baseline.name());
             json.writeArrayFieldStart("checks");
             for (Comparison line : comparisons) {
                 json.writeStartObject();

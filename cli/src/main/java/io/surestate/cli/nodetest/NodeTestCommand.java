@@ -8,10 +8,13 @@ import io.surestate.api.v1.GetNodeResponse;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListAllocationsRequest;
 import io.surestate.api.v1.ListAllocationsResponse;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.DomainOption;
+import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -25,10 +28,15 @@ import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,9 +53,13 @@ import picocli.CommandLine.Spec;
             "",
             "With --pairs it runs your command, usually a collective, on pairs of whole nodes instead. It then pairs each suspect with a node that passed, and names those that fail or are far slower twice. If the command prints the bus bandwidth as nccl-tests does, that is compared too. The exit code is 1 unless all nodes pass.",
             "",
+            "An admin can also test cordoned and drained nodes. They stay closed to other jobs.",
+            "",
             "Examples:",
             "  ssctl node test gpu-1",
             "  ssctl node test 'gpu-[01-16]' --image nvcr.io/nvidia/pytorch:25.01-py3",
+            "  ssctl node test --domain r7 --expect-devices gpu:gb200:4",
+            "  ssctl node test --pairs --domain-of gpu-1 --min-bandwidth 360GB/s -- /shared/bin/all-reduce",
             "  ssctl node test --pairs 'gpu-[01-16]' --cordon -- /shared/bin/all-reduce"
         })
 public final class NodeTestCommand extends ClusterCommand {
@@ -55,7 +67,7 @@ public final class NodeTestCommand extends ClusterCommand {
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "NODES",
             description =
                     "Node names, or lists such as gpu-[01-16],cpu-1; at most 1,000 nodes. With --pairs, the command, after --.")
@@ -79,8 +91,10 @@ public final class NodeTestCommand extends ClusterCommand {
 
     @Option(
             names = "--pairs",
+            arity = "0..1",
             paramLabel = "NODES",
-            description = "Run the command on pairs of these nodes to find the faulty ones; may be repeated.")
+            description =
+                    "Run the command on pairs of these nodes, or of those of the domains, to find the faulty ones; may be repeated.")
     private List<String> pairs = List.of();
 
     @Option(
@@ -93,6 +107,24 @@ public final class NodeTestCommand extends ClusterCommand {
             names = "--cordon",
             description = "With --pairs: cordon the faulty nodes, within the cluster's drainPercent.")
     private boolean cordon;
+
+    @Option(
+            names = "--expect-devices",
+            paramLabel = "KIND[:MODEL]:COUNT",
+            split = ",",
+            description =
+                    "Fail a node unless it has exactly that many, such as gpu:8 or gpu:h100:8; may be repeated. Default: without --pairs, warn of a node that has fewer devices than its peers.")
+    private List<String> expectedDevices = List.of();
+
+    @Option(
+            names = "--min-bandwidth",
+            paramLabel = "RATE",
+            description =
+                    "With --pairs: a run with less bus bandwidth is slow, such as 360GB/s or 400Gbps. Default: compare the pairs with each other.")
+    private Optional<String> minBandwidth = Optional.empty();
+
+    @Mixin
+    private final DomainOption domains = new DomainOption();
 
     @Spec
     private CommandSpec model = CommandSpec.create();
@@ -114,16 +146,18 @@ public final class NodeTestCommand extends ClusterCommand {
                         .orElse(""),
                 pullSecrets,
                 limit());
-        if (!pairs.isEmpty()) {
+        if (model.commandLine().getParseResult().hasMatchedOption("--pairs")) {
             return inPairs(session, options);
         }
-        if (cordon || timeLimit.isPresent()) {
-            throw CliException.usage((cordon ? "--cordon" : "--time-limit") + ": given (expected: only with --pairs)");
-        }
-        List<TestedNode> nodes = names(lists).stream()
-                .map(name -> read(session, name, image.isPresent()))
+        refuseWithoutPairs("--cordon", cordon);
+        refuseWithoutPairs("--time-limit", timeLimit.isPresent());
+        refuseWithoutPairs("--min-bandwidth", minBandwidth.isPresent());
+        DeviceInventory inventory = select(session, lists);
+        List<TestedNode> nodes = read(session, inventory.tested());
+        List<NodeResult> probed = new ProbeRuns(context, session, Privileges.of(session), options).run(nodes);
+        List<NodeResult> results = IntStream.range(0, nodes.size())
+                .mapToObj(i -> probed.get(i).with(inventory.check(nodes.get(i).node())))
                 .toList();
-        List<NodeResult> results = new ProbeRuns(context, session, options).run(nodes);
         List<Resource> shown = results.stream()
                 .filter(result -> output.format() != OutputFormat.NAME || !result.passed())
                 .map(NodeResult::resource)
@@ -132,27 +166,46 @@ public final class NodeTestCommand extends ClusterCommand {
         return results.stream().allMatch(NodeResult::passed) ? ExitCode.DONE : ExitCode.REFUSED;
     }
 
+    private static void refuseWithoutPairs(String option, boolean given) {
+        if (given) {
+            throw CliException.usage(option + ": given (expected: only with --pairs)");
+        }
+    }
+
     private int inPairs(Session session, ProbeJob.Options options) {
+        if (lists.isEmpty()) {
+            throw CliException.usage("COMMAND: missing (expected: a program and its arguments after --)");
+        }
         List<String> arguments = model.commandLine().getParseResult().originalArgs();
         if (arguments.indexOf("--") != arguments.size() - lists.size() - 1) {
             throw CliException.usage(
                     Names.message("COMMAND", lists.get(0), "one after --, and nodes as in --pairs gpu-1,gpu-2"));
         }
-        Set<String> names = names(pairs);
-        if (names.size() < 2) {
-            throw CliException.usage(Names.message("--pairs", String.join(",", pairs), "at least two nodes"));
-        }
         Duration limit = duration("--time-limit", timeLimit, Duration.ofMinutes(5));
-        List<TestedNode> nodes = names.stream()
-                .map(name -> read(session, name, image.isPresent()))
-                .toList();
-        PairSearch search = new PairSearch(nodes.stream()
-                .filter(node -> node.unavailable().isEmpty())
+        OptionalDouble least = minBandwidth.stream()
+                .mapToDouble(text -> BusBandwidth.parse("--min-bandwidth", text))
+                .findAny();
+        DeviceInventory inventory =
+                select(session, pairs.stream().filter(list -> !list.isEmpty()).toList());
+        if (inventory.tested().size() < 2) {
+            throw CliException.usage(
+                    Names.message("--pairs", String.join(",", inventory.tested()), "at least two nodes"));
+        }
+        List<TestedNode> nodes = read(session, inventory.tested());
+        Privileges privileges = Privileges.of(session);
+        Map<String, Object> peerKeys = new LinkedHashMap<>();
+        nodes.stream()
+                .filter(node -> withoutRun(node, inventory, privileges).isEmpty())
+                .forEach(node -> peerKeys.put(node.name(), node.peerKey()));
+        PairSearch search = new PairSearch(List.copyOf(peerKeys.keySet()), peerKeys::get, least);
+        Set<String> cordoned = nodes.stream()
+                .filter(TestedNode::isCordoned)
                 .map(TestedNode::name)
-                .toList());
-        new PairRuns(context, session, options, lists, limit).run(search);
-        List<PairOutcome> found =
-                nodes.stream().map(node -> PairOutcome.of(node, search)).toList();
+                .collect(Collectors.toSet());
+        new PairRuns(context, session, privileges, options, lists, limit).run(search, cordoned);
+        List<PairOutcome> found = nodes.stream()
+                .map(node -> withoutRun(node, inventory, privileges).orElseGet(() -> PairOutcome.of(node, search)))
+                .toList();
         List<PairOutcome> outcomes = cordon ? new FaultyNodeCordon(context, session).apply(found) : found;
         List<Resource> shown = outcomes.stream()
                 .filter(outcome ->
@@ -163,6 +216,14 @@ public final class NodeTestCommand extends ClusterCommand {
         return outcomes.stream().allMatch(outcome -> outcome.result() == PairSearch.Result.PASSED)
                 ? ExitCode.DONE
                 : ExitCode.REFUSED;
+    }
+
+    private static Optional<PairOutcome> withoutRun(TestedNode node, DeviceInventory inventory, Privileges privileges) {
+        return node.unavailable(privileges)
+                .map(why -> PairOutcome.notRun(node.name(), PairSearch.Result.NOT_TESTED, why))
+                .or(() -> inventory.check(node.node()).failures().stream()
+                        .findFirst()
+                        .map(why -> PairOutcome.notRun(node.name(), PairSearch.Result.FAILED, why)));
     }
 
     private Duration limit() {
@@ -186,11 +247,36 @@ public final class NodeTestCommand extends ClusterCommand {
                 throw CliException.usage(
                         Names.message("NODES", list, "at most " + NODES_MAX + " names, as in gpu-[01-16],cpu-1"));
             }
-            if (names.size() > NODES_MAX) {
-                throw CliException.usage("NODES: " + names.size() + " nodes (expected: at most " + NODES_MAX + ")");
-            }
+            requireFew(names);
         }
         return names;
+    }
+
+    private static void requireFew(Set<String> names) {
+        if (names.size() > NODES_MAX) {
+            throw CliException.usage("NODES: " + names.size() + " nodes (expected: at most " + NODES_MAX + ")");
+        }
+    }
+
+    /** Selects the nodes of the lists and of the domains. */
+    private DeviceInventory select(Session session, List<String> hostLists) {
+        if (hostLists.isEmpty() && !domains.isGiven()) {
+            throw CliException.usage("NODES: missing (expected: names, --domain or --domain-of)");
+        }
+        List<ExpectedDevices> expected =
+                expectedDevices.stream().map(ExpectedDevices::parse).toList();
+        Set<String> names = names(hostLists);
+        List<Node> cluster =
+                NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
+        domains.among(cluster).forEach(node -> names.add(node.getName()));
+        requireFew(names);
+        return new DeviceInventory(expected, cluster, names);
+    }
+
+    private List<TestedNode> read(Session session, Set<String> names) {
+        return names.stream()
+                .map(name -> read(session, name, image.isPresent()))
+                .toList();
     }
 
     private static TestedNode read(Session session, String name, boolean image) {

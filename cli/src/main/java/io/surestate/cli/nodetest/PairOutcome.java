@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** What the runs in pairs showed about one node. */
-record PairOutcome(String node, Result result, String reason, List<Run> runs, boolean cordoned) {
+record PairOutcome(String node, Result result, String reason, List<Run> runs, Baseline baseline, boolean cordoned) {
+    static PairOutcome notRun(String node, Result result, String reason) {
+        return new PairOutcome(node, result, reason, List.of(), Baseline.NOTHING, false);
+    }
+
     static PairOutcome of(TestedNode node, PairSearch search) {
         List<Run> runs = search.runs(node.name());
         Result result = search.result(node.name());
@@ -17,15 +21,11 @@ record PairOutcome(String node, Result result, String reason, List<Run> runs, bo
                 ? "no other node can run a job"
                 : runs.get(runs.size() - 1).reason();
         return new PairOutcome(
-                node.name(),
-                result,
-                result == Result.PASSED ? "" : node.unavailable().orElse(last),
-                runs,
-                false);
+                node.name(), result, result == Result.PASSED ? "" : last, runs, search.baseline(node.name()), false);
     }
 
     PairOutcome asCordoned() {
-        return new PairOutcome(node, result, reason, runs, true);
+        return new PairOutcome(node, result, reason, runs, baseline, true);
     }
 
     static String text(List<PairOutcome> outcomes) {
@@ -45,7 +45,27 @@ record PairOutcome(String node, Result result, String reason, List<Run> runs, bo
                 + (undecided
                         ? "No pair passed, so no node is blamed. Check the command with ssctl job logs, or add two nodes that work.\n"
                         : "")
+                + note(
+                        outcomes,
+                        Baseline.NOTHING,
+                        "There was nothing to compare the speed with. Give --min-bandwidth, or more nodes.")
+                + note(outcomes, Baseline.RUN_TIMES, "There was no bus bandwidth to compare, only run times.")
                 + passed + " of " + Words.counted(outcomes.size(), "node") + " passed\n";
+    }
+
+    private static String note(List<PairOutcome> outcomes, Baseline baseline, String text) {
+        String nodes = outcomes.stream()
+                .filter(one -> one.result == Result.PASSED && one.baseline == baseline)
+                .map(PairOutcome::node)
+                .collect(Collectors.joining(","));
+        return nodes.isEmpty() ? "" : nodes + ": " + text + "\n";
+    }
+
+    /** Returns the reason for a cordon. */
+    String finding() {
+        return runs.isEmpty()
+                ? "unexpected devices"
+                : result.label() + " in job " + runs.get(runs.size() - 1).job();
     }
 
     Resource resource() {
@@ -55,6 +75,7 @@ record PairOutcome(String node, Result result, String reason, List<Run> runs, bo
             json.writeStringField("result", result.name());
             json.writeStringField("reason", reason);
             json.writeBooleanField("cordoned", cordoned);
+            json.writeStringField("comparedWith", baseline.name());
             json.writeArrayFieldStart("runs");
             for (Run run : runs) {
                 json.writeStartObject();

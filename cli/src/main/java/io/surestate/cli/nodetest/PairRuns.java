@@ -21,6 +21,7 @@ import io.surestate.command.output.Ages;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -35,25 +36,34 @@ final class PairRuns {
 
     private final CliContext context;
     private final Session session;
+    private final Privileges privileges;
     private final ProbeJob.Options options;
     private final List<String> command;
     private final Duration timeLimit;
 
     /** The limit of the options is how long a job may wait for its start. */
-    PairRuns(CliContext context, Session session, ProbeJob.Options options, List<String> command, Duration timeLimit) {
+    PairRuns(
+            CliContext context,
+            Session session,
+            Privileges privileges,
+            ProbeJob.Options options,
+            List<String> command,
+            Duration timeLimit) {
         this.context = context;
         this.session = session;
+        this.privileges = privileges;
         this.options = options;
         this.command = command;
         this.timeLimit = timeLimit;
     }
 
-    void run(PairSearch search) {
-        try (SubmittedJobs live = new SubmittedJobs(context, session)) {
+    void run(PairSearch search, Set<String> cordoned) {
+        try (SubmittedJobs live = new SubmittedJobs(context, session, privileges)) {
             for (List<Pair> pairs = search.next(); !pairs.isEmpty(); pairs = search.next()) {
                 long deadline = Ages.of(session.status()).nowMillis() + allowedMillis();
-                List<Supplier<Run>> submitted =
-                        pairs.stream().map(pair -> submit(live, pair, deadline)).toList();
+                List<Supplier<Run>> submitted = pairs.stream()
+                        .map(pair -> submit(live, pair, deadline, cordoned))
+                        .toList();
                 List<Run> round = submitted.stream().map(Supplier::get).toList();
                 live.cancelAll();
                 live.requireRunning();
@@ -91,9 +101,10 @@ final class PairRuns {
         return job.build();
     }
 
-    private Supplier<Run> submit(SubmittedJobs live, Pair pair, long deadlineMillis) {
+    private Supplier<Run> submit(SubmittedJobs live, Pair pair, long deadlineMillis, Set<String> cordoned) {
         try {
-            Job job = live.submit(job(pair, deadlineMillis));
+            Job job = live.submit(
+                    job(pair, deadlineMillis), cordoned.contains(pair.first()) || cordoned.contains(pair.second()));
             long until = context.time().millis() + allowedMillis() + STOP_MILLIS;
             return () -> await(live, pair, job, until);
         } catch (SurestateException refused) {
@@ -137,7 +148,7 @@ final class PairRuns {
         try {
             return BusBandwidth.in(TaskOutput.tail(session, job, FIRST_GROUP));
         } catch (SurestateException | TimeoutException unreadable) {
-            context.err().println("The output of " + job.getName() + " cannot be read, so only its time is compared.");
+            context.err().println("The output of " + job.getName() + " cannot be read, so its bandwidth is unknown.");
             return OptionalDouble.empty();
         }
     }

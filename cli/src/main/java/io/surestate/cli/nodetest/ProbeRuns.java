@@ -24,11 +24,13 @@ final class ProbeRuns {
 
     private final CliContext context;
     private final Session session;
+    private final Privileges privileges;
     private final ProbeJob.Options options;
 
-    ProbeRuns(CliContext context, Session session, ProbeJob.Options options) {
+    ProbeRuns(CliContext context, Session session, Privileges privileges, ProbeJob.Options options) {
         this.context = context;
         this.session = session;
+        this.privileges = privileges;
         this.options = options;
     }
 
@@ -37,7 +39,7 @@ final class ProbeRuns {
         // A job that is still pending its time limit before its deadline fails.
         long deadline =
                 Ages.of(session.status()).nowMillis() + 3 * options.limit().toMillis();
-        try (SubmittedJobs live = new SubmittedJobs(context, session)) {
+        try (SubmittedJobs live = new SubmittedJobs(context, session, privileges)) {
             List<Supplier<NodeResult>> submitted =
                     nodes.stream().map(node -> submit(live, node, deadline)).toList();
             return submitted.stream().map(Supplier::get).toList();
@@ -45,13 +47,13 @@ final class ProbeRuns {
     }
 
     private Supplier<NodeResult> submit(SubmittedJobs live, TestedNode node, long deadline) {
-        Optional<String> unavailable = node.unavailable();
+        Optional<String> unavailable = node.unavailable(privileges);
         if (unavailable.isPresent()) {
             return () -> NodeResult.notRun(node, "", unavailable.get());
         }
         Job request = ProbeJob.of(GeneratedName.ofMany("node-test", context.random()), node, options, deadline);
         try {
-            Job job = live.submit(request);
+            Job job = live.submit(request, node.isCordoned());
             long until = context.time().millis() + options.limit().toMillis();
             return () -> await(live, node, job, until);
         } catch (SurestateException refused) {

@@ -1,20 +1,16 @@
 package io.surestate.cli.nodetest;
 
 import io.surestate.api.JobClasses;
-import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
-import io.surestate.api.v1.Role;
 import io.surestate.api.v1.SubmitJobRequest;
-import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.OnSignal;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -22,23 +18,25 @@ import java.util.Set;
 final class SubmittedJobs implements AutoCloseable {
     private final CliContext context;
     private final Session session;
+    private final Privileges privileges;
     private final OnSignal onSignal;
     private final Set<Job> live = new LinkedHashSet<>();
     private boolean stopped;
 
-    SubmittedJobs(CliContext context, Session session) {
+    SubmittedJobs(CliContext context, Session session, Privileges privileges) {
         this.context = context;
         this.session = session;
+        this.privileges = privileges;
         this.onSignal = new OnSignal(context, this::stop);
     }
 
-    synchronized Job submit(Job request) {
+    synchronized Job submit(Job request, boolean cordoned) {
         requireRunning();
         Job job = session.call(
                         JobsGrpc.getSubmitJobMethod(),
                         SubmitJobRequest.newBuilder()
                                 .setHeader(session.header(""))
-                                .setJob(outsideOfClasses(request))
+                                .setJob(withExemptions(request, cordoned))
                                 .build())
                 .getJob();
         live.add(job);
@@ -46,17 +44,13 @@ final class SubmittedJobs implements AutoCloseable {
     }
 
     /** An admin tests any node, whatever partitions it is in. Others get the default partition. */
-    private Job outsideOfClasses(Job job) {
-        boolean exempt = session.status().getMeta().getFeatureLevel() >= FeatureLevels.JOB_CLASSES
-                && session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
-                                .getIdentity()
-                                .getRole()
-                        == Role.ROLE_ADMIN;
-        return exempt
-                ? job.toBuilder()
-                        .setSpec(job.getSpec().toBuilder().setJobClass(JobClasses.NONE))
-                        .build()
-                : job;
+    private Job withExemptions(Job request, boolean cordoned) {
+        Job.Builder job = request.toBuilder();
+        if (privileges.admin()) {
+            job.getSpecBuilder().setJobClass(JobClasses.NONE);
+        }
+        job.getSpecBuilder().setIgnoreCordons(cordoned).setNoRequeue(cordoned);
+        return job.build();
     }
 
     /** The main thread goes on for a moment after a signal, and must start nothing then. */

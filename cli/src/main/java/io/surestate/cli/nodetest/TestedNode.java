@@ -1,9 +1,11 @@
 package io.surestate.cli.nodetest;
 
 import io.surestate.api.DeviceCondition;
+import io.surestate.api.node.CordonedNodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.Nic;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeState;
@@ -46,6 +48,23 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
         return node.getName();
     }
 
+    boolean isCordoned() {
+        return node.getStatus().hasCordon();
+    }
+
+    /** Returns a key that is equal for nodes which should reach the same bandwidth with each other. */
+    Object peerKey() {
+        return List.of(
+                node.getSpec().getDomainsList(),
+                DeviceInventory.whole(node).stream()
+                        .map(Device::getModel)
+                        .sorted()
+                        .toList(),
+                node.getSpec().getNicsList().stream()
+                        .mapToLong(Nic::getBitsPerSecond)
+                        .max());
+    }
+
     /** The devices that tasks can ask for: one with partitions is allocated by those alone. */
     List<Device> offered() {
         List<Device> all = node.getSpec().getDevicesList();
@@ -69,12 +88,18 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
                 .toList();
     }
 
-    /** Why no job can start there; empty = one can, or the node's pool starts it for one. */
-    Optional<String> unavailable() {
+    /** Why no test can start there; empty = one can, or the node's pool starts it for one. */
+    Optional<String> unavailable(Privileges privileges) {
         NodeStatus status = node.getStatus();
-        if (status.hasCordon()) {
-            return Optional.of("The node is cordoned, so it takes no job. Run ssctl node "
-                    + (status.getCordon().getDrain() ? "undrain " : "uncordon ") + name() + ".");
+        Optional<String> closed = CordonedNodes.obstacle(status)
+                .map(why -> "The node is " + why + ", so it takes no test.")
+                .or(() -> privileges
+                        .missingForCordons()
+                        .map(missing -> "The node is cordoned, and a test there needs " + missing
+                                + ". To open it to all jobs, run ssctl node "
+                                + (status.getCordon().getDrain() ? "undrain " : "uncordon ") + name() + "."));
+        if (isCordoned() && closed.isPresent()) {
+            return closed;
         }
         boolean startable = status.getState() == NodeState.NODE_STATE_PLANNED && status.hasPoolMember();
         return status.getState() == NodeState.NODE_STATE_READY || startable

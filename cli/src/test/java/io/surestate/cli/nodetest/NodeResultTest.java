@@ -6,7 +6,9 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.PoolPhase;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,8 @@ class NodeResultTest {
                 gpu-1|memory limit|2Gi|2Gi|ok
                 gpu-1|numa nodes|0,1,2|0,1,2|ok
 
+                gpu-1: There was nothing to compare the number of devices with. Give --expect-devices.
+
                 1 of 1 node passed
                 """);
     }
@@ -139,5 +143,23 @@ class NodeResultTest {
         assertThat(job().getSpec().getGroups(0).getResources().getDevicesList()).isEmpty();
         assertThat(failed(result(HEALTHY)).get(0).remedies())
                 .containsExactly("The node has the condition cdi: run  [2Jnvidia-ctk.");
+    }
+
+    @Test
+    void aCordonedNodeSaysWhyItIsSkipped() {
+        Privileges admin = new Privileges(12, true);
+        node.getStatusBuilder()
+                .setState(NodeState.NODE_STATE_READY)
+                .getCordonBuilder()
+                .setDrain(true);
+        assertThat(tested().unavailable(admin)).isEmpty();
+        assertThat(tested().unavailable(new Privileges(11, true)).orElseThrow())
+                .contains("feature level 12", "undrain");
+        assertThat(tested().unavailable(new Privileges(12, false)).orElseThrow())
+                .contains("role admin");
+        node.getStatusBuilder().getHealthBuilder().setRepairId(7);
+        assertThat(tested().unavailable(admin).orElseThrow()).contains("in repair");
+        node.getStatusBuilder().getPoolMemberBuilder().setPhase(PoolPhase.POOL_PHASE_STOPPING);
+        assertThat(tested().unavailable(admin).orElseThrow()).contains("switched off");
     }
 }

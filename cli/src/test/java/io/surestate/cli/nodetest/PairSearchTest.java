@@ -1,6 +1,7 @@
 package io.surestate.cli.nodetest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.cli.nodetest.PairSearch.Pair;
 import io.surestate.cli.nodetest.PairSearch.Result;
@@ -28,9 +29,14 @@ class PairSearchTest {
     }
 
     private static List<Result> search(List<Result> faults, Function<Pair, Run> runner) {
+        return search(faults, node -> "", runner);
+    }
+
+    private static List<Result> search(
+            List<Result> faults, Function<String, Object> peerKey, Function<Pair, Run> runner) {
         List<String> nodes =
                 IntStream.range(0, faults.size()).mapToObj(Integer::toString).toList();
-        PairSearch search = new PairSearch(nodes);
+        PairSearch search = new PairSearch(nodes, peerKey, OptionalDouble.empty());
         int rounds = 0;
         for (List<Pair> pairs = search.next(); !pairs.isEmpty(); pairs = search.next()) {
             assertThat(++rounds).isLessThan(4 + 2 * nodes.size());
@@ -126,5 +132,52 @@ class PairSearchTest {
     @Property
     void aCommandThatAlwaysFailsBlamesNoNode(@ForAll @IntRange(min = 2, max = 20) int nodes) {
         assertThat(search(Collections.nCopies(nodes, Result.FAILED))).containsOnly(Result.UNDECIDED);
+    }
+
+    private static Run measured(Pair pair, double bandwidth) {
+        return new Run(pair, "job", Result.PASSED, NORMAL, OptionalDouble.of(bandwidth), "");
+    }
+
+    @Example
+    void slowNodesAreFoundAmongFewIfHalfAreGood() {
+        for (int nodes = 3; nodes <= 8; nodes++) {
+            for (int set = 0; set < 1 << nodes; set++) {
+                int slow = set;
+                List<Result> faults = IntStream.range(0, nodes)
+                        .mapToObj(i -> ((slow >> i) & 1) == 1 ? Result.SLOW : Result.PASSED)
+                        .toList();
+                if (Integer.bitCount(slow) <= nodes / 2) {
+                    assertThat(search(
+                                    faults,
+                                    pair -> measured(pair, run(pair, faults).millis() > NORMAL ? 180 : 360)))
+                            .isEqualTo(faults);
+                }
+            }
+        }
+    }
+
+    @Example
+    void aFewFasterNodesFailNoOthers() {
+        Function<String, Object> isNew = node -> Integer.parseInt(node) < 4;
+        assertThat(search(
+                        Collections.nCopies(14, Result.PASSED),
+                        isNew,
+                        pair -> measured(
+                                pair,
+                                isNew.apply(pair.first()).equals(true)
+                                                && isNew.apply(pair.second()).equals(true)
+                                        ? 900
+                                        : 100)))
+                .containsOnly(Result.PASSED);
+    }
+
+    @Example
+    void aMinimumIsInBitsOrBytes() {
+        assertThat(Stream.of("50GB/s", "50 GBps", "400Gbps", "400Gb/s", "0.4 Tbit/s", "50000MB/s")
+                        .map(text -> BusBandwidth.parse("", text)))
+                .containsOnly(50.0);
+        Stream.of("50", "0GB/s", "-1GB/s", "50gb/s")
+                .forEach(text ->
+                        assertThatThrownBy(() -> BusBandwidth.parse("", text)).hasMessageContaining("360GB/s"));
     }
 }

@@ -70,7 +70,9 @@ class GpuNodeTest {
 
             fabric("Completed");
             assertThat(shell.run("ssctl job wait train").exitCode()).isZero();
-            assertThat(shell.run("ssctl node test 'n[1]'").output())
+            assertThat(shell.run("ssctl node cordon n1 && ssctl node test 'n[1]' --expect-devices gpu:h100:1")
+                            .output())
+                    .containsPattern("n1 +inventory +1 H100 .* ok")
                     .containsPattern("n1 +devices +1 H100 +1 +ok")
                     .containsPattern("n1 +driver library +libcuda.so.1 ");
         }
@@ -112,7 +114,7 @@ class GpuNodeTest {
     }
 
     @Test
-    void aPlainNodePassesUnlessItTakesNoJob() throws Exception {
+    void aPlainNodePassesUnlessItLacksExpectedDevices() throws Exception {
         assumeTrue(!Files.exists(Path.of("/sys/class/infiniband")), "the result depends on this machine's adapters");
         ClusterLayout layout = ClusterLayout.of(directory, 1);
         UserShell shell = new UserShell(layout);
@@ -123,7 +125,7 @@ class GpuNodeTest {
 
             UserShell.Result passed = shell.run("ssctl reservation create burn-in --nodes n1 --for ops --duration 1d"
                     + " && ssctl node test n1 n1 --tenant ops && ssctl reservation delete burn-in");
-            assertThat(passed.output()).contains("1 of 1 node passed");
+            assertThat(passed.output()).contains("1 of 1 node passed", "nothing to compare");
             assertThat(passed.exitCode()).isZero();
 
             assertThat(shell.run("ssctl node test n1 -o name").output()).doesNotContainPattern("(?m)^n1$");
@@ -132,10 +134,12 @@ class GpuNodeTest {
             assertThat(noImage.output()).contains("n1, job: The job failed:");
             assertThat(noImage.exitCode()).isOne();
 
-            UserShell.Result cordoned = shell.run("ssctl node cordon n1 && ssctl node test n1 -o json");
-            assertThat(cordoned.output()).contains("\"passed\" : false", "ssctl node uncordon n1");
-            assertThat(cordoned.exitCode()).isOne();
-            assertThat(shell.run("ssctl node test n1 -o name").output()).containsPattern("(?m)^n1$");
+            UserShell.Result lacking = shell.run("ssctl node test n1 --expect-devices gpu:8 -o json");
+            assertThat(lacking.output()).contains("\"passed\" : false", "gpu:8 is expected", "EXPECTED");
+            assertThat(lacking.exitCode()).isOne();
+            assertThat(shell.run("ssctl node test n1 --expect-devices gpu:8 -o name")
+                            .output())
+                    .containsPattern("(?m)^n1$");
         }
     }
 }

@@ -3,13 +3,18 @@ package io.surestate.testkit.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Frameworks;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.UserShell;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,7 +68,7 @@ class NodePairsTest {
                     .until(() -> !api.job("busy").getTasks(0).getNode().isEmpty());
             UserShell.Result busy = shell.run(test + "--wait 3s -o json -- true");
             assertThat(busy.output())
-                    .contains("NOT_TESTED", "ssctl node uncordon n2", "\"passed\" : true")
+                    .contains("NOT_TESTED", "\"passed\" : true")
                     .doesNotContain("FAILED");
             assertThat(shell.run("ssctl job cancel busy; ssctl node test --pairs n1,n3,n4 -- true")
                             .exitCode())
@@ -79,6 +84,73 @@ class NodePairsTest {
             await().atMost(LIMIT)
                     .until(() ->
                             api.jobs().stream().allMatch(job -> job.getStatus().getFinishedMillis() != 0));
+        }
+    }
+
+    @Test
+    @Tag("agent")
+    void aClosedRackIsTestedAndStaysClosed() throws Exception {
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        UserShell shell = new UserShell(layout);
+        List<String> rack = List.of("n1", "n2", "n3");
+        try (ProcessCluster cluster = ProcessCluster.start(layout);
+                Api api = Api.of(layout)) {
+            rack.forEach(node -> cluster.addAgentConfig(node, "domains: [{level: rack, name: r7}]"));
+            cluster.addAgentConfig("n3", "hooks: {checks: [{name: fan, program: /bin/false}]}");
+            startAgents(cluster, api, 3);
+            shell.run("ssctl node cordon n1 --reason new && ssctl node drain n2 --reason firmware --deadline 1s");
+            Supplier<List<String>> reasons = () -> rack.stream()
+                    .map(node ->
+                            api.node(node).getNode().getStatus().getCordon().getReason())
+                    .toList();
+            await().atMost(LIMIT).until(() -> !reasons.get().contains(""));
+            List<String> before = reasons.get();
+            api.submit(Api.shellJob("user", 1, "true"));
+
+            assertThat(shell.run("ssctl node test --domain r7").output())
+                    .containsPattern("(?s)n1 +devices.*n2 +devices.*n3 +devices");
+            String slow =
+                    " -- sh -c 'grep -q ^n1 $SURESTATE_HOSTFILE && b=22 || b=360; echo \"# Avg bus bandwidth : $b\"'";
+            assertThat(shell.run("ssctl node test --cordon --domain-of n2 --pairs" + slow)
+                            .output())
+                    .containsPattern("n1 +slow")
+                    .contains("2 of 3 nodes passed", "n1 keeps the cordon");
+            assertThat(shell.run("ssctl node test --pairs n1,n2" + slow).output())
+                    .contains("n1,n2: There was nothing to compare");
+            assertThat(shell.run("ssctl node test --pairs --domain r7 --min-bandwidth 400Gbps" + slow)
+                            .output())
+                    .containsPattern("n1 +slow .*--min-bandwidth is 50")
+                    .contains("2 of 3 nodes passed");
+            assertThat(shell.run("ssctl node test --pairs n2,n3 --min-bandwidth 1GB/s -- true")
+                            .output())
+                    .contains("printed no bus bandwidth", "0 of 2");
+            assertThat(shell.run("ssctl node test --pairs n2,n3 --expect-devices npu:8 -- true")
+                            .output())
+                    .containsPattern("n2 +failed .*npu:8 is expected");
+
+            // One test runs and one waits for it, while ssctl and the leader are killed.
+            shell.run(
+                    "ssctl node test --pairs n1,n2 -- sh -c 'touch %1$s/started; until [ -e %1$s/go ]; do sleep 0.1; done' & until [ -e %1$s/started ]; do sleep 0.1; done; kill -9 $!"
+                            .formatted(directory));
+            Job.Builder next = Api.shellJob("next", 1, "true").toBuilder();
+            next.getSpecBuilder()
+                    .setIgnoreCordons(true)
+                    .setNoRequeue(true)
+                    .clearRetry()
+                    .setTimeLimitMillis(60_000)
+                    .getGroupsBuilder(0)
+                    .setExclusive(true)
+                    .addNodeSelector("name=n2");
+            api.submit(next.build());
+            cluster.killServer(0);
+            cluster.restartServer(0);
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> api.job("next").getPendingReason().contains("its nodes are busy"));
+            Files.createFile(directory.resolve("go"));
+            assertThat(shell.run("ssctl job wait next").exitCode()).isZero();
+            assertThat(reasons.get()).isEqualTo(before);
+            assertThat(api.job("user").getJob().getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
         }
     }
 
