@@ -11,8 +11,6 @@ import io.surestate.command.cluster.DomainOption;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Values;
-import io.surestate.manifest.hardware.HardwareException;
-import io.surestate.manifest.hardware.HostList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,10 +42,11 @@ final class NodeNames {
             if (DomainNames.isDomain(word)) {
                 throw Values.bad("NODE", word, "the name of a node; for a domain, use --domain");
             }
-            names.addAll(word.contains("[") || word.contains(",") ? expand(word) : List.of(word));
+            names.addAll(word.contains("[") || word.contains(",") ? Values.hosts("NODE", word) : List.of(word));
         }
-        List<Node> members =
-                domains.nodes(session).stream().filter(DomainNames::takesCordon).toList();
+        List<Node> members = domains.nodes(context, session).stream()
+                .filter(DomainNames::takesCordon)
+                .toList();
         if (domains.isGiven() && members.isEmpty()) {
             throw CliException.refused(
                     "ILLEGAL_STATE: --domain: all its nodes are PLANNED (expected: nodes that registered)");
@@ -98,13 +97,5 @@ final class NodeNames {
         }
         return "stays cordoned until it is healthy (" + kept.getReason() + ")"
                 + (status.getHealth().getRepairsMax() > 0 ? "; its repairs start again" : "");
-    }
-
-    private static List<String> expand(String list) {
-        try {
-            return HostList.expand(list);
-        } catch (HardwareException malformed) {
-            throw Values.bad("NODE", list, "names, or a list such as node[01-16,20],login1");
-        }
     }
 }

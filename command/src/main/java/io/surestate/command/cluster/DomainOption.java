@@ -1,10 +1,14 @@
 package io.surestate.command.cluster;
 
 import io.surestate.api.Names;
+import io.surestate.api.Words;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeState;
+import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
+import io.surestate.command.input.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +27,6 @@ public final class DomainOption {
     @Option(
             names = "--domain-of",
             paramLabel = "NODE",
-            split = ",",
             description = "All nodes of the innermost domain of this node, such as its NVL72. Repeatable.")
     private List<String> neighbors = new ArrayList<>();
 
@@ -31,16 +34,27 @@ public final class DomainOption {
         return !domains.isEmpty() || !neighbors.isEmpty();
     }
 
-    /** Returns the members of the domains, each once. */
-    public List<Node> nodes(Session session) {
-        return isGiven()
-                ? among(NodeLists.all(session).stream()
-                        .map(NodeLists.Entry::node)
-                        .toList())
-                : List.of();
+    /** Returns the members of the domains, each once, and warns if there may be others. */
+    public List<Node> nodes(CliContext context, Session session) {
+        if (!isGiven()) {
+            return List.of();
+        }
+        List<Node> all =
+                NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
+        long unknown = all.stream()
+                .filter(node -> node.getStatus().hasPoolMember()
+                        && node.getStatus().getState() == NodeState.NODE_STATE_PLANNED
+                        && node.getSpec().getDomainsCount() == 0)
+                .count();
+        if (unknown > 0) {
+            context.err()
+                    .println("ssctl: the domain of a pool's node is unknown until its first start, which concerns "
+                            + Words.counted(unknown, "node") + "; name those that belong to this one");
+        }
+        return among(all);
     }
 
-    /** Does the same for a caller that has all nodes of the cluster. */
+    /** Returns the members for a caller that has all nodes of the cluster. */
     public List<Node> among(List<Node> all) {
         DomainNames known = new DomainNames(all);
         Map<String, Node> members = new LinkedHashMap<>();
@@ -50,7 +64,9 @@ public final class DomainOption {
             });
             known.nodes(domain).forEach(node -> members.put(node.getName(), node));
         }
-        for (String neighbor : neighbors) {
+        for (String neighbor : neighbors.stream()
+                .flatMap(list -> Values.hosts("--domain-of", list).stream())
+                .toList()) {
             List<Node> beside = known.beside(neighbor.strip());
             if (beside.isEmpty()) {
                 throw CliException.refused(

@@ -4,6 +4,8 @@ import io.surestate.api.Names;
 import io.surestate.api.v1.JobArray;
 import io.surestate.api.v1.JobType;
 import io.surestate.command.CliException;
+import io.surestate.manifest.hardware.HardwareException;
+import io.surestate.manifest.hardware.HostList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -75,5 +77,14 @@ public final class Values {
 
     public static int divideUp(long amount, int parts) {
         return (int) Math.min(Integer.MAX_VALUE, (amount + parts - 1) / parts);
+    }
+
+    /** Expands a list of nodes. */
+    public static List<String> hosts(String option, String list) {
+        try {
+            return HostList.expand(list);
+        } catch (HardwareException malformed) {
+            throw bad(option, list, "names, or a list such as node[01-16,20],login1");
+        }
     }
 }

@@ -17,10 +17,10 @@ final class PluginRules {
 
     /** Surestate sets these itself, or they decide which programs and libraries every task runs. */
     private static final Pattern RESERVED = Pattern.compile(
-            "(SURESTATE_|SSCTL|SLURM|SRUN_|SBATCH_|PMIX?_|OMPI_|PRTE_|HYDRA_|I_MPI_|PET_|JAX_|MASTER_|CUDA_MPS_|LD_|PERL).*"
+            "(SURESTATE_|SSCTL|SLURM|SRUN_|SBATCH_|PMIX?_|OMPI_|PRTE_|HYDRA_|I_MPI_|PET_|JAX_|MASTER_|CUDA_MPS_|LD_|PERL|PYTHON).*"
                     + "|(CUDA|NVIDIA|ROCR|ASCEND|ASCEND_RT)_VISIBLE_DEVICES|CUDA_DEVICE_ORDER"
                     + "|(LOCAL_|GROUP_|NODE_)?(RANK|WORLD_SIZE)|RANK_?TABLE_?FILE|JOB_COMPLETION_INDEX"
-                    + "|PATH|HOME|LANG|USER|LOGNAME|TMPDIR|PYTHONUNBUFFERED");
+                    + "|PATH|HOME|LANG|USER|LOGNAME|TMPDIR|CLASSPATH");
 
     private PluginRules() {}
 

@@ -48,6 +48,23 @@ public final class BrokenSlices {
                 && job.getStatus().getSliceWaitUntilMillis() - clusterMillis > JobLimits.BROKEN_SLICE_WAIT_MILLIS;
     }
 
+    /** Returns whether the gang runs on with an elastic group whose whole slices have less than its minimum. */
+    public static boolean leaveTooFew(JobEntry entry) {
+        return entry.state() == JobState.RUNNING
+                && entry.job().getSpec().getGroupsList().stream()
+                        .filter(group ->
+                                group.getTopology().getSliceTasks() > 1 && ElasticMembership.canShrink(entry, group))
+                        .anyMatch(group -> tasksInWholeSlices(entry, group) < GroupSize.min(group));
+    }
+
+    private static long tasksInWholeSlices(JobEntry entry, TaskGroup group) {
+        int size = group.getTopology().getSliceTasks();
+        return size
+                * IntStream.range(0, group.getCount() / size)
+                        .filter(slice -> tasks(entry, group, slice).allMatch(ElasticMembership::stays))
+                        .count();
+    }
+
     /** Ends the wait. Another one begins if a broken slice has to stay, since the gang may yet grow. */
     public static void timeIsUp(StateTransaction txn, Job job) {
         boolean remains = false;

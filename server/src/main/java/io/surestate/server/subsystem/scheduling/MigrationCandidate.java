@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.scheduling;
 
+import io.surestate.api.Words;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
@@ -59,9 +60,15 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
                 .map(gang -> new MigrationCandidate(
                         gang.getKey(),
                         allocations.getOrDefault(gang.getKey(), List.of()),
-                        gang.getValue().reason(),
+                        gang.getValue().reason() + further(allocations.getOrDefault(gang.getKey(), List.of())),
                         gang.getValue().underPressure()))
                 .toList();
+    }
+
+    /** The reason names the first node, but the tasks of all nodes show it. */
+    private static String further(List<Allocation> allocations) {
+        long others = allocations.stream().map(Allocation::getNode).distinct().count() - 1;
+        return others > 0 ? " (and " + Words.counted(others, "more node") + ")" : "";
     }
 
     private static Optional<Cause> cause(

@@ -29,6 +29,7 @@ import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.ApplyContext;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.BrokenSlices;
 import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -205,7 +206,8 @@ public final class MigrationLoop implements Controller {
                                         allocation.getTask().getIndex())
                                 .stream())
                 .toList();
-        return Evacuation.shrinkOrUseSpares(trial, leaving, gang.reason());
+        return Evacuation.shrinkOrUseSpares(trial, leaving, gang.reason())
+                && !BrokenSlices.leaveTooFew(trial.state().job(gang.jobUid()).orElseThrow());
     }
 
     private Optional<GangPlacement> elsewhere(

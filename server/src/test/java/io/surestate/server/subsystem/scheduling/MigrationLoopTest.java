@@ -320,4 +320,34 @@ class MigrationLoopTest {
         assertThat(server.state().cordonedNodes()).isEmpty();
         assertThat(status("train").getMoves()).isZero();
     }
+
+    @Test
+    void aDrainLeavesAnElasticGangItsMinimumInWholeSlices() {
+        for (String node : List.of("a1", "a2", "b1", "b2")) {
+            Hello.Builder hello = LoneServer.hello(node, "i", 1).toBuilder();
+            hello.getSpecBuilder().addDomainsBuilder().setLevel("rack").setName(node.substring(0, 1));
+            server.core().agents().hello(new NoAgent(), hello.build());
+        }
+        server.settle();
+        Job.Builder job = LoneServer.job("train", 4, 1_000).toBuilder();
+        job.getSpecBuilder()
+                .getGroupsBuilder(0)
+                .setMinCount(2)
+                .getTopologyBuilder()
+                .setSliceTasks(2)
+                .setSliceLevel("rack");
+        server.submit(job.build());
+        server.advance(200);
+
+        drain("b2", 0);
+        server.advance(600);
+        drain("a2", 0);
+        server.advance(600);
+
+        assertThat(job("train").tasks())
+                .filteredOn(Task::getLeaving)
+                .extracting(Task::getNode)
+                .containsExactly("b2");
+        assertThat(status("train").getPhase()).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
+    }
 }
