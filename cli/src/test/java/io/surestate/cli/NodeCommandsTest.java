@@ -14,6 +14,8 @@ import io.surestate.api.v1.FreezeRequest;
 import io.surestate.api.v1.FreezeResponse;
 import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.GetNodeResponse;
+import io.surestate.api.v1.ListNodesRequest;
+import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.ListTelemetryRequest;
 import io.surestate.api.v1.ListTelemetryResponse;
 import io.surestate.api.v1.Nic;
@@ -25,6 +27,8 @@ import io.surestate.api.v1.Quarantine;
 import io.surestate.api.v1.ShareEnforcement;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.api.v1.UncordonNodeRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -285,5 +289,36 @@ class NodeCommandsTest extends CommandFixture {
     void aNodeWithoutTelemetryIsNamed() {
         assertThat(run("node", "top", "node-b").err())
                 .contains("node: node-b (expected: a node whose agent has reported");
+    }
+
+    private List<String> changedBy(String verb, String... reasons) {
+        ListNodesResponse.Builder rack = ListNodesResponse.newBuilder();
+        for (int i = 0; i < reasons.length; i++) {
+            Node.Builder node =
+                    rack.addUsages(Samples.usage()).addNodesBuilder().setName("n" + i);
+            node.getSpecBuilder().addDomainsBuilder().setLevel("rack").setName("r7");
+            if (!reasons[i].isEmpty()) {
+                node.getStatusBuilder().getCordonBuilder().setReason(reasons[i]);
+            }
+        }
+        cluster.replies.put(ListNodesRequest.class, rack.build());
+        cluster.requests.clear();
+        assertThat(run(("node " + verb + " --domain r7").split(" ")).err()).contains("n1 stays closed", "fan");
+        List<String> changed = new ArrayList<>();
+        for (Object request : cluster.requests) {
+            if (request instanceof CordonNodeRequest cordon) {
+                changed.add(cordon.getName() + " " + cordon.getReason());
+            } else if (request instanceof UncordonNodeRequest uncordon) {
+                changed.add(uncordon.getName());
+            }
+        }
+        return changed;
+    }
+
+    @Test
+    void aNodeKeepsItsOwnCordonThroughTheMaintenanceOfItsRack() {
+        assertThat(changedBy("cordon --reason fw", "", "fan", "")).containsExactly("n0 fw", "n2 fw");
+        assertThat(changedBy("drain --reason fw", "", "fan", "")).containsExactly("n0 fw", "n2 fw", "n1 fan");
+        assertThat(changedBy("undrain", "fw", "fan", "fw")).containsExactly("n0", "n2");
     }
 }

@@ -80,7 +80,7 @@ final class DrainProgress {
         if (!reply.getNode().getStatus().getCordon().getDrain()) {
             throw CliException.refused("NOT_DRAINING: " + node + " (expected: draining; the drain was cancelled)");
         }
-        report(node + ": " + left + " allocations left: " + waits(reply)
+        report(node + ": " + Words.counted(left, "allocation") + " left: " + waits(reply)
                 + (further == 0 ? "" : " (then " + Words.counted(further, "more node") + ")"));
         return false;
     }

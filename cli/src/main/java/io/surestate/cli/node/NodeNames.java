@@ -13,6 +13,7 @@ import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -51,33 +52,24 @@ final class NodeNames {
             throw CliException.refused(
                     "ILLEGAL_STATE: --domain: all its nodes are PLANNED (expected: nodes that registered)");
         }
-        members.forEach(node -> names.add(node.getName()));
+        Map<String, String> own = OwnCordons.among(members);
+        names.forEach(own::remove);
+        members.stream()
+                .map(Node::getName)
+                .filter(node -> !own.containsKey(node))
+                .forEach(names::add);
         change.apply(session, names, mutation.requestId(), listener);
-        warnOfOwnCordons(context, members, change);
-        return names;
-    }
-
-    /** Opening the domain will also open a node that was closed for a fault of its own. */
-    private static void warnOfOwnCordons(CliContext context, List<Node> before, CordonChange change) {
-        if (!change.closes()
-                || before.stream()
-                                .map(node -> node.getStatus().getCordon().getReason())
-                                .distinct()
-                                .count()
-                        == 1) {
-            return;
-        }
-        for (Node node : before) {
-            Cordon cordon = node.getStatus().getCordon();
-            if (node.getStatus().hasCordon()
-                    && !cordon.getAutomatic()
-                    && !cordon.getPool()
-                    && !cordon.getReason().equals(change.reason())) {
-                context.err()
-                        .println("ssctl: " + node.getName() + " was already closed, with the reason \""
-                                + cordon.getReason() + "\"; check it before you open the domain");
+        // These nodes are closed already, so no job moves to them in the meantime.
+        own.forEach((node, reason) -> {
+            if (change.closes() && change.drain()) {
+                CordonChange.drain(reason, change.deadlineMillis()).apply(session, List.of(node), "", listener);
+                names.add(node);
             }
-        }
+            context.err()
+                    .println("ssctl: " + node + " stays closed for its own reason, \"" + reason
+                            + "\", until you open it by name");
+        });
+        return names;
     }
 
     /** Uncordons or undrains the nodes. */

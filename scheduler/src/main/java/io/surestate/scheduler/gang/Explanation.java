@@ -131,7 +131,9 @@ final class Explanation {
     private Optional<FabricDomain> mostFree(GroupRequest group, Topology ofGang, TaskCapacity count) {
         return binding(group.topology(), ofGang)
                 .flatMap(level -> fabric.domains(level).stream()
-                        .max(Comparator.comparingLong(domain -> count.in(domain.nodes()))));
+                        .max(Comparator.comparingLong((FabricDomain domain) -> count.in(domain.nodes()))
+                                // A busy node will become free, and so explains more than one that is out of service.
+                                .thenComparingLong(domain -> nearest.inService(domain.nodes()))));
     }
 
     private static String where(Optional<FabricDomain> mostFree) {

@@ -131,4 +131,8 @@ final class NearestFit {
                 .reduce((one, other) -> one + " " + other)
                 .orElse("some without a name");
     }
+
+    long inService(NodeSet nodes) {
+        return rows(nodes).count();
+    }
 }

@@ -339,4 +339,15 @@ class RacksTest extends RackFixture {
                         .setPool("p")
                         .addChanges(Autoscaler.change(cluster.state().node(node).orElseThrow(), to))));
     }
+
+    @Test
+    void theReasonNamesTheBusyNodeRatherThanAnIdleOneInARackThatIsTooSmall() {
+        racks("88");
+        cluster.cluster.fence("a3", "dead");
+        occupy("b5", 1, 0);
+        Job.Builder job = gang(8);
+        group(job).getTopologyBuilder().setWithin("rack");
+        cluster.run(job);
+        assertThat(cluster.reason("gang")).contains("more on b5");
+    }
 }

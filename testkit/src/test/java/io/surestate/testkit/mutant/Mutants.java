@@ -143,7 +143,7 @@ final class Mutants {
                                         "if (node.ready() && node.schedulable() && !node.ready()) {"))),
                 new Mutant(
                         "a gang that moves is promised places that are taken",
-                        6,
+                        10,
                         List.of(
                                 ENTRY_TAKES_ALL,
                                 core(
