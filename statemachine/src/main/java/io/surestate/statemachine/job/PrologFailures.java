@@ -10,9 +10,9 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskReport;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
-import io.surestate.statemachine.ledger.Cordons;
 import io.surestate.statemachine.state.JobEntry;
 
 /**
@@ -33,7 +33,8 @@ final class PrologFailures {
             task.setReason(Tasks.cut(HookFailures.ofProlog(report.getReason())));
             HealthEdit.apply(txn, node, health -> health.prologFailed(source(entry.job()), report.getReason()));
             // A job that is sent to suspect nodes must not reopen them by failing there.
-            if (!Cordons.areIgnoredBy(txn.state(), entry.job().getUid())) {
+            if (!txn.hasLevel(FeatureLevels.IGNORED_CORDONS)
+                    || !entry.job().getSpec().getIgnoreCordons()) {
                 count(txn, entry, task.getNode());
             }
         }
