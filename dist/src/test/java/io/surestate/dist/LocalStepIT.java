@@ -37,8 +37,7 @@ class LocalStepIT {
 
     @BeforeEach
     void enterJob() throws IOException {
-        Path scripts = Files.createDirectory(directory.resolve("scripts"));
-        StepRuntime.install(scripts);
+        Path scripts = StepRuntime.install(directory.resolve("scripts"));
         Files.createDirectory(directory.resolve(".surestate"));
         Files.createDirectory(directory.resolve(".surestate-batch"));
         allocate("n1 slots=1\n", "host1", "2");

@@ -67,6 +67,9 @@ public final class StepProtocol {
     /** The mode {@code feed} exits with this if no task reads the input any more. */
     public static final int FEED_CLOSED = 11;
 
+    /** The mode {@code reap} exits with this once no process of the step is left on its node. */
+    public static final int REAPED = 12;
+
     /** The start of a container exits with this after it has printed the image that the Exec must name. */
     public static final int NEEDS_IMAGE = 75;
 

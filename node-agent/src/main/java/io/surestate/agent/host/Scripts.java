@@ -3,6 +3,7 @@ package io.surestate.agent.host;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -31,6 +32,24 @@ public final class Scripts {
             }
             return in.readAllBytes();
         }
+    }
+
+    /**
+     * Returns a program that runs with a job's variables, with a first line under which those do not affect Perl. Under {@code -t} it
+     * ignores PERL5OPT, PERL5LIB and PERLIO, {@code -X} silences the warnings about taint, and {@code -C0} overrides PERL_UNICODE.
+     */
+    public static String readForJobs(Class<?> owner, String name) throws IOException {
+        Path perl = Tools.path("perl").orElse(Path.of("/usr/bin/perl"));
+        return new String(read(owner, name), StandardCharsets.UTF_8)
+                .replaceFirst("\\A#!.*perl\n", "#!" + perl + " -tXC0\n");
+    }
+
+    /** Installs what {@link #readForJobs} returns, for every account. */
+    public static Path installForJobs(Class<?> owner, String name, Path directory) throws IOException {
+        Path script = directory.toAbsolutePath().resolve(name);
+        DurableFiles.replace(script, readForJobs(owner, name).getBytes(StandardCharsets.UTF_8));
+        makeExecutable(script);
+        return script;
     }
 
     /** Lets everybody run it: tasks may have accounts of their own. */

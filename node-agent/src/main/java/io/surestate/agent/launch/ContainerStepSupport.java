@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds out whether the accounts of jobs could start steps in containers on this node. For an agent that is root. */
 public final class ContainerStepSupport {
@@ -34,6 +35,18 @@ public final class ContainerStepSupport {
         return canMountOverlay(Program.Bounds.ofSystem(PROBE_LIMIT))
                 ? Optional.empty()
                 : Optional.of("accounts cannot mount an overlay in a user namespace");
+    }
+
+    /** Returns a command that runs in AppArmor's profile if that is loaded, since one from 0.6.0 or before names another path. */
+    static List<String> inProfile(List<String> command) {
+        boolean loaded = Tools.path("aa-exec").isPresent()
+                && new Program("aa-exec", Program.Bounds.ofSystem(PROBE_LIMIT))
+                                .run(List.of("-p", StepProtocol.CONTAINER_PROGRAM, "--", "true"))
+                        instanceof Program.Output;
+        return loaded
+                ? Stream.concat(Stream.of("aa-exec", "-p", StepProtocol.CONTAINER_PROGRAM, "--"), command.stream())
+                        .toList()
+                : command;
     }
 
     /** Where AppArmor restricts user namespaces, steps have them through the profile of their program. */

@@ -26,6 +26,9 @@ public final class Journal {
     /** How a damaged entry's file name ends. */
     public static final String CORRUPT = ".corrupt";
 
+    /** This field of the plan names the directory of the task's step runtime. */
+    static final String RUNTIME = "runtime";
+
     private static final int MAGIC = 0x53534a31;
     private static final int CHECKSUM_BYTES = 8;
     private static final int OOM_SCORE_MAX = 1_000;
@@ -55,6 +58,19 @@ public final class Journal {
         try {
             return Optional.of(decode(behindPlan(Files.readString(directory.journal(), StandardCharsets.ISO_8859_1))));
         } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the name of a task's step runtime; empty = an agent up to 0.6.0 has started it, or its journal is unreadable. */
+    public static Optional<String> runtime(TaskDirectory directory) {
+        try {
+            return Arrays.stream(Files.readString(directory.journal(), StandardCharsets.ISO_8859_1)
+                            .split("\0"))
+                    .filter(field -> field.startsWith(RUNTIME + " "))
+                    .map(field -> field.substring(RUNTIME.length() + 1))
+                    .findFirst();
+        } catch (IOException unreadable) {
             return Optional.empty();
         }
     }

@@ -5,6 +5,7 @@ import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Terminal;
@@ -61,6 +62,9 @@ public final class TaskExec {
                     start(directory).task(), directory, start.getContainer().getImage(), () -> over(allocationId));
             command.add(0, description.toString());
             inside = launcher("enter-container", leader.pid(), command);
+            if (start.getCommandList().indexOf(StepProtocol.CONTAINER_PROGRAM) == 0) {
+                inside = ContainerStepSupport.inProfile(inside);
+            }
         } else {
             inside = launcher("enter", leader.pid(), command);
         }

@@ -16,6 +16,7 @@ import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Prestart;
+import io.surestate.agent.step.StepRuntime;
 import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.CoreShare;
@@ -47,13 +48,15 @@ public final class TaskStart {
     private final Prestart prestart;
     private final Spawner spawner;
     private final Path mpiLauncher;
+    private final Path stepRuntime;
 
     /** @param mpiLauncher MPI's remote shell replacement */
-    public TaskStart(DriverSettings settings, Prestart prestart, Spawner spawner, Path mpiLauncher) {
+    public TaskStart(DriverSettings settings, Prestart prestart, Spawner spawner, Path mpiLauncher, Path stepRuntime) {
         this.settings = settings;
         this.prestart = prestart;
         this.spawner = spawner;
         this.mpiLauncher = mpiLauncher;
+        this.stepRuntime = stepRuntime;
     }
 
     /**
@@ -179,6 +182,7 @@ public final class TaskStart {
                                 .map(own -> LaunchOptions.of(task, own))
                                 .orElse(List.of()))
                         .with(ascend.fields())
+                        .with(List.of(new LaunchPlan.Field(Journal.RUNTIME, String.valueOf(stepRuntime.getFileName()))))
                         .with(ofStages));
         DurableFiles.sync(settings.tasksDir());
         spawner.launch(directory, settings.incarnation());
@@ -349,7 +353,8 @@ public final class TaskStart {
         if (task.hasGang()) {
             environment.put("SURESTATE_HOSTFILE", hostFiles(directory).hostFile());
             if (task.getGroup().getImage().isEmpty()) {
-                environment.put("PATH", environment.get("PATH") + ":" + mpiLauncher.getParent());
+                environment.put(
+                        "PATH", StepRuntime.addToPath(environment.getOrDefault("PATH", Tools.PATH), stepRuntime));
             }
         }
         return environment;

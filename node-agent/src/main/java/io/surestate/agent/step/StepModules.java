@@ -3,6 +3,7 @@ package io.surestate.agent.step;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.agent.host.Scripts;
+import io.surestate.api.BatchSupervisor;
 import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -16,11 +17,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Holds one version of the Perl modules of the step runtime. Immutable.
+ * Holds one version of the Perl programs and modules of the step runtime. Immutable.
  *
- * @param texts are keyed by their paths below Perl's {@code @INC}
+ * @param texts are keyed by their paths in the version's directory
  */
 record StepModules(SortedMap<String, String> texts) {
+    static final String DISPATCHER = "surestate-slurm";
+    static final List<String> PROGRAMS = List.of(
+            StepProtocol.STEP_PROGRAM,
+            StepProtocol.CONTAINER_PROGRAM,
+            StepProtocol.INTERACTIVE_PROGRAM,
+            StepProtocol.JOIN_PROGRAM,
+            StepProtocol.CONTROL_PROGRAM,
+            BatchSupervisor.PROGRAM,
+            DISPATCHER);
     private static final List<String> NAMES = List.of(
             "Batch",
             "CommandFiles",
@@ -52,6 +62,7 @@ record StepModules(SortedMap<String, String> texts) {
             "Mode/Feed",
             "Mode/Prepare",
             "Mode/Pump",
+            "Mode/Reap",
             "Mode/Run",
             "Mode/Stop",
             "Mode/Terminal",
@@ -71,7 +82,8 @@ record StepModules(SortedMap<String, String> texts) {
             "SlurmMode",
             "SlurmText",
             "SrunOptions",
-            "Supervisor");
+            "Supervisor",
+            "Tree");
     private static final String PLACEHOLDER = "        # The agent replaces this line.\n";
 
     StepModules {
@@ -84,6 +96,9 @@ record StepModules(SortedMap<String, String> texts) {
         for (String name : NAMES) {
             texts.put("Step/" + name + ".pm", read("Step/" + name + ".pm"));
         }
+        for (String program : PROGRAMS) {
+            texts.put(program, read(program));
+        }
         texts.computeIfPresent("Step/Protocol.pm", (path, text) -> text.replace(PLACEHOLDER, constants()));
         // The launcher makes the same system calls.
         texts.put("Syscalls.pm", read("/io/surestate/agent/launch/syscalls.pl"));
@@ -91,7 +106,7 @@ record StepModules(SortedMap<String, String> texts) {
     }
 
     private static String read(String resource) throws IOException {
-        return new String(Scripts.read(StepModules.class, resource), UTF_8);
+        return Scripts.readForJobs(StepModules.class, resource);
     }
 
     private static String constants() {
@@ -110,7 +125,7 @@ record StepModules(SortedMap<String, String> texts) {
         }
     }
 
-    /** Returns a name that differs whenever a module does. */
+    /** Returns a name that differs whenever a file does. */
     String version() {
         return UUID.nameUUIDFromBytes(texts.toString().getBytes(UTF_8)).toString();
     }

@@ -4,34 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Scripts;
-import io.surestate.api.BatchSupervisor;
-import io.surestate.api.StepProtocol;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Installs the programs that sbatch jobs run in their tasks. Running jobs may start one at any time, so each version of
- * their modules has a directory of its own, and a link names the current one. Stateless.
+ * Installs the programs that sbatch jobs run in their tasks. Each version has a directory of its own, so that a running
+ * job keeps the one with which it started. Stateless.
  */
 public final class StepRuntime {
-    private static final String LINK = "step";
-    private static final String DISPATCHER = "surestate-slurm";
-    private static final List<String> PROGRAMS = List.of(
-            StepProtocol.STEP_PROGRAM,
-            StepProtocol.CONTAINER_PROGRAM,
-            StepProtocol.INTERACTIVE_PROGRAM,
-            StepProtocol.JOIN_PROGRAM,
-            StepProtocol.CONTROL_PROGRAM,
-            BatchSupervisor.PROGRAM,
-            DISPATCHER);
+    /** An agent up to 0.6.0, after a downgrade, deletes what begins with {@code step-}. */
+    static final String PREFIX = "runtime-";
+
     private static final List<String> COMMANDS = List.of(
             "sacct",
             "sacctmgr",
@@ -50,18 +41,17 @@ public final class StepRuntime {
 
     private StepRuntime() {}
 
-    /** Slurm's commands go into the subdirectory {@code slurm}, which only sbatch jobs have on their PATH. */
-    public static void install(Path directory) throws IOException {
-        install(directory, StepModules.shipped());
+    /**
+     * Installs this agent's version below {@code scripts}, and returns its directory. Slurm's commands go into the subdirectory
+     * {@code slurm} of that, which only sbatch jobs have on their PATH.
+     */
+    public static Path install(Path scripts) throws IOException {
+        return install(scripts, StepModules.shipped());
     }
 
-    static void install(Path directory, StepModules modules) throws IOException {
-        Path version = Path.of(LINK + "-" + modules.version());
-        write(directory.resolve(version), modules);
-        activate(directory, version);
-        for (String program : PROGRAMS) {
-            Scripts.makeExecutable(Scripts.install(StepRuntime.class, program, directory));
-        }
+    static Path install(Path scripts, StepModules modules) throws IOException {
+        Path directory = scripts.toAbsolutePath().resolve(PREFIX + modules.version());
+        write(directory, modules);
         Optional<byte[]> park = ParkProgram.of(System.getProperty("os.arch"));
         if (park.isPresent()) {
             DurableFiles.replace(directory.resolve(ParkProgram.NAME), park.get());
@@ -69,15 +59,16 @@ public final class StepRuntime {
         }
         // Containers of steps mount something on these, each in a mount namespace of its own.
         for (String mountPoint : List.of("mounts", "mounts/agent", "mounts/container")) {
-            Scripts.makeExecutable(Files.createDirectories(directory.resolve(mountPoint)));
+            Scripts.makeExecutable(Files.createDirectories(scripts.resolve(mountPoint)));
         }
         Path links = Files.createDirectories(directory.resolve("slurm"));
         Scripts.makeExecutable(links);
         for (String command : COMMANDS) {
             if (!Files.isSymbolicLink(links.resolve(command))) {
-                Files.createSymbolicLink(links.resolve(command), Path.of("..", DISPATCHER));
+                Files.createSymbolicLink(links.resolve(command), Path.of("..", StepModules.DISPATCHER));
             }
         }
+        return directory;
     }
 
     /** Nothing is synced: no job survives a power cut, and the agent's next start mends what differs. */
@@ -94,22 +85,11 @@ public final class StepRuntime {
         }
     }
 
-    /** The previous version stays, because a program that has just started may still load modules from it. */
-    private static void activate(Path directory, Path version) throws IOException {
-        Path link = directory.resolve(LINK);
-        Path previous = Files.isSymbolicLink(link) ? Files.readSymbolicLink(link) : link;
-        if (previous.equals(version)) {
-            return;
-        }
-        Path fresh = directory.resolve(LINK + ".tmp");
-        Files.deleteIfExists(fresh);
-        Files.move(Files.createSymbolicLink(fresh, version), link, StandardCopyOption.ATOMIC_MOVE);
-        try (DirectoryStream<Path> versions = Files.newDirectoryStream(directory, LINK + "-*")) {
-            for (Path other : versions) {
-                if (!other.endsWith(version) && !other.endsWith(previous)) {
-                    DurableFiles.removeTree(other);
-                }
-            }
-        }
+    /** Returns a task's PATH with this version. A job that another has submitted inherits directories of that one's version. */
+    public static String addToPath(String path, Path version) {
+        String scripts = String.valueOf(version.getParent());
+        String inherited = "(?<![^:])(?:" + Pattern.quote(scripts) + "|[^:]*/lib/" + PREFIX
+                + "[-0-9a-f]{36})(?=(?:/slurm)?(?::|$))";
+        return path.replaceAll(inherited, Matcher.quoteReplacement(version.toString())) + ":" + version + ":" + scripts;
     }
 }

@@ -10,6 +10,7 @@ import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.host.WorkQueue;
 import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.TaskAccount;
@@ -20,6 +21,7 @@ import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Prestart;
 import io.surestate.agent.stage.StageException;
+import io.surestate.agent.step.OlderRuntimes;
 import io.surestate.agent.step.StepRuntime;
 import io.surestate.api.Words;
 import io.surestate.api.limits.AgentLimits;
@@ -42,6 +44,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +71,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final ProcessScans scans;
     private final Workers workers;
     private final TaskRetention retention;
+    private final OlderRuntimes olderRuntimes;
     private final Spawner spawner;
     private final TaskStart starts;
     private final AccountLookups<TaskAccount> accounts;
@@ -115,18 +119,18 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         this.listings = new WorkQueue(workers.files());
         this.supervision = new WorkQueue(workers.supervision());
         Path mpiLauncher;
+        Path stepRuntime;
         try {
             Path script = LauncherScripts.install(settings.scriptsDir());
-            mpiLauncher = Scripts.install(Spawner.class, "surestate-mpi-launch", settings.scriptsDir());
-            Scripts.makeExecutable(mpiLauncher);
-            Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-mpirun", settings.scriptsDir()));
-            Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-forward", settings.scriptsDir()));
-            StepRuntime.install(settings.scriptsDir());
+            mpiLauncher = Scripts.installForJobs(Spawner.class, "surestate-mpi-launch", settings.scriptsDir());
+            Scripts.installForJobs(Spawner.class, "surestate-mpirun", settings.scriptsDir());
+            Scripts.installForJobs(Spawner.class, "surestate-forward", settings.scriptsDir());
+            stepRuntime = StepRuntime.install(settings.scriptsDir());
             spawner = new Spawner(script, settings.tasksDir().toAbsolutePath());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        this.starts = new TaskStart(settings, prestart, spawner, mpiLauncher);
+        this.starts = new TaskStart(settings, prestart, spawner, mpiLauncher, stepRuntime);
         this.accounts = new AccountLookups<>(task -> TaskAccount.lookUp(settings, task), workers.lookups());
         this.retention = new TaskRetention(settings.tasksDir(), settings.retention());
         AccountLookups<Optional<Account>> owners =
@@ -136,10 +140,17 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 .recover()) {
             tasks.put(task.directory().id(), new SupervisedTask(task, supervision));
         }
+        this.olderRuntimes = new OlderRuntimes(
+                stepRuntime,
+                tasks.values().stream()
+                        .map(SupervisedTask::directory)
+                        .collect(Collectors.toMap(
+                                TaskDirectory::id, task -> Journal.runtime(task).orElse(OlderRuntimes.UNVERSIONED))));
         Set<String> known = Set.copyOf(tasks.keySet());
         workers.housekeeping().execute(() -> {
             settings.isolation().sweep(known);
             retention.sweep();
+            olderRuntimes.sweep();
         });
     }
 
@@ -293,6 +304,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             workers.housekeeping().execute(() -> {
                 cleanUp(allocationId);
                 retention.retire(task.directory());
+                olderRuntimes.release(allocationId);
             });
         } catch (IOException e) {
             LOG.warn("Cleanup of allocation {} failed: {}", allocationId, e.toString());

@@ -54,7 +54,7 @@ sub enter_container {
 }
 
 sub forwarder {
-    return ($^X, $0 =~ s/[^\/]*\z/surestate-forward/r, @_);
+    return ($0 =~ s/[^\/]*\z/surestate-forward/r, @_);
 }
 
 sub forward {

@@ -29,13 +29,15 @@ BEGIN {
         CLONE_NEWPID        => 0x20000000,
         CLONE_NEWNET        => 0x40000000,
         CAP_WAKE_ALARM      => 35,
+        PR_SET_PDEATHSIG    => 1,
+        PR_SET_CHILD_SUBREAPER => 36,
         PR_CAPBSET_DROP     => 24,
         PR_SET_NO_NEW_PRIVS => 38,
     );
 }
 use constant \%CONSTANTS;
 
-our @EXPORT = (keys %CONSTANTS, qw(call open_path mount_new restrict_mount remount make_absent make_directories unshare_mounts enter_namespace parent_of));
+our @EXPORT = (keys %CONSTANTS, qw(call try_call open_path mount_new restrict_mount remount make_absent make_directories unshare_mounts enter_namespace parent_of));
 our ($MACHINE) = split /-/, $Config{archname};
 
 # The numbers on x86-64 and on ARM64.
@@ -71,6 +73,12 @@ sub call {
     my $result = syscall number_of($name), @arguments;
     $result >= 0 or die $name eq 'mount' ? "mount $arguments[1]: $!\n" : "$name: $!\n";
     return $result;
+}
+
+# As call, but returns whether it has succeeded.
+sub try_call {
+    my (@words) = @_;
+    return eval { call(@words); 1 };
 }
 
 sub open_path {

@@ -4,94 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls the programs as the srun of 0.4.0 does. The names and exit codes are spelt out, because they must not change. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class StepModesTest {
+class StepModesTest extends StepFixture {
     private static final String RANK_1_HANGS = "[ $RANK = 0 ] || exec tail -f /dev/null; ";
-
-    @TempDir
-    Path task;
-
-    private final List<Process> started = new ArrayList<>();
-
-    private record Result(int exitCode, String output) {}
-
-    @BeforeEach
-    void install() throws IOException {
-        StepRuntime.install(task.resolve("lib"));
-        Files.writeString(Files.createDirectory(task.resolve(".surestate")).resolve("hostfile"), "n1 slots=1\n");
-    }
-
-    @AfterEach
-    void end() {
-        started.stream().flatMap(Process::descendants).forEach(ProcessHandle::destroyForcibly);
-        started.forEach(Process::destroyForcibly);
-    }
-
-    private Process start(Map<String, String> variables, String input, String... command) throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(task.toFile()).redirectErrorStream(true);
-        builder.environment()
-                .putAll(Map.of("SURESTATE_HOSTFILE", task + "/.surestate/hostfile", "SURESTATE_NODE", "n1"));
-        builder.environment().putAll(variables);
-        Process process = builder.start();
-        started.add(process);
-        OutputStream in = process.getOutputStream();
-        in.write(input.getBytes(UTF_8));
-        in.flush();
-        return process;
-    }
-
-    private Process step(String input, String... arguments) throws IOException {
-        return start(
-                Map.of(),
-                input,
-                Stream.concat(Stream.of(task + "/lib/surestate-step"), Stream.of(arguments))
-                        .toArray(String[]::new));
-    }
-
-    private static Result result(Process process) throws IOException, InterruptedException {
-        String output = String.join("\n", process.inputReader(UTF_8).lines().toList());
-        return new Result(process.waitFor(), output);
-    }
-
-    private static String plan(String script, int ranks, String... fields) {
-        List<String> all = new ArrayList<>(List.of("word sh", "word -c", "word " + script));
-        all.addAll(List.of(fields));
-        for (int rank = 0; rank < ranks; rank++) {
-            all.addAll(List.of("rank " + rank, "variable RANK=" + rank, "label " + rank + ": "));
-        }
-        return String.join("\0", all) + "\0";
-    }
-
-    private Process attach(String plan, String input) throws IOException {
-        return step(plan + input, "attach", "s", Integer.toString(plan.length()), Integer.toString(input.length()));
-    }
-
-    private void writePlan(String plan) throws IOException {
-        Files.writeString(
-                Files.createDirectories(task.resolve(".surestate-batch/step-s")).resolve("plan"), plan);
-    }
-
-    private Process run(String plan) throws IOException {
-        writePlan(plan);
-        return step("", "run", "s");
-    }
 
     @Test
     void aRepeatedAttachGetsTheExitCodeAndStartsNothing() throws IOException, InterruptedException {
@@ -114,7 +34,7 @@ class StepModesTest {
         Process attach = start(
                 Map.of("PERL_UNICODE", "SDA"),
                 plan + input + "more",
-                task + "/lib/surestate-step",
+                runtime + "/surestate-step",
                 "attach",
                 "s",
                 Integer.toString(plan.length()),
@@ -169,7 +89,7 @@ class StepModesTest {
         writePlan(plan("trap '' TERM; echo runs; exec tail -f /dev/null", 1));
         String srun = "sh -c '\"$0\" run s & wait' \"$0\" 2>&1 | cat";
         Process step =
-                start(Map.of("SURESTATE_STOP_GRACE_MILLIS", "1"), "", "sh", "-c", srun, task + "/lib/surestate-step");
+                start(Map.of("SURESTATE_STOP_GRACE_MILLIS", "1"), "", "sh", "-c", srun, runtime + "/surestate-step");
         assertThat(step.inputReader(UTF_8).readLine()).isEqualTo("0: runs");
 
         step.children().filter(child -> child.children().findAny().isPresent()).forEach(ProcessHandle::destroyForcibly);
@@ -223,8 +143,7 @@ class StepModesTest {
         writePlan(plan("true", 1));
         String listModules = "END { print qq($_\\n) for keys %INC } do shift";
 
-        Result result =
-                result(start(Map.of(), "", "perl", "-e", listModules, task + "/lib/surestate-step", "run", "s"));
+        Result result = result(start(Map.of(), "", "perl", "-e", listModules, runtime + "/surestate-step", "run", "s"));
 
         assertThat(result.output().lines())
                 .contains("Step/Mode/Run.pm")
@@ -236,7 +155,7 @@ class StepModesTest {
         String batch = "exec \"$0\" tasks=1 -- \"$(printf '#!/bin/sh\\necho \\303\\251')\"";
 
         Result result =
-                result(start(Map.of("PERL_UNICODE", "SDA"), "", "sh", "-c", batch, task + "/lib/surestate-batch"));
+                result(start(Map.of("PERL_UNICODE", "SDA"), "", "sh", "-c", batch, runtime + "/surestate-batch"));
 
         assertThat(result).isEqualTo(new Result(0, "\u00e9"));
     }

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,25 +31,19 @@ class StepRuntimeTest {
 
     @Test
     void everySourceIsInstalledForEveryAccount() throws IOException {
-        StepRuntime.install(scripts);
+        Path version = StepRuntime.install(scripts);
 
         for (Path source : below(SOURCES)) {
-            Path installed =
-                    scripts.resolve(source.startsWith("Step") ? "step" : "").resolve(source);
-            assertThat(installed).exists();
-        }
-        for (Path installed : below(scripts.resolve("step").toRealPath())) {
-            assertThat(Files.getPosixFilePermissions(scripts.resolve("step").resolve(installed)))
+            assertThat(Files.getPosixFilePermissions(version.resolve(source)))
                     .contains(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_EXECUTE);
         }
     }
 
     @Test
     void everyModuleCompilesWithoutAWarning() throws IOException, InterruptedException {
-        StepRuntime.install(scripts);
         Process perl = new ProcessBuilder(Stream.concat(
-                                Stream.of("perl", "-I" + scripts.resolve("step"), "-e", "require for @ARGV"),
-                                StepModules.shipped().texts().keySet().stream())
+                                Stream.of("perl", "-I" + StepRuntime.install(scripts), "-e", "require for @ARGV"),
+                                StepModules.shipped().texts().keySet().stream().filter(name -> name.endsWith(".pm")))
                         .toList())
                 .redirectErrorStream(true)
                 .start();
@@ -59,38 +55,58 @@ class StepRuntimeTest {
     private Path installVersion(String comment) throws IOException {
         SortedMap<String, String> texts = new TreeMap<>(StepModules.shipped().texts());
         texts.merge("Step/Job.pm", "# " + comment + "\n", String::concat);
-        StepRuntime.install(scripts, new StepModules(texts));
-        return scripts.resolve("step").toRealPath().resolve("Step/Job.pm");
+        return StepRuntime.install(scripts, new StepModules(texts));
     }
 
     @Test
-    void anUpgradeLeavesThePreviousModulesAndDeletesOlderOnes() throws IOException {
-        Path first = installVersion("first");
-        Path second = installVersion("second");
-        Path third = installVersion("third");
-        assertThat(installVersion("third")).isEqualTo(third);
+    void aVersionStaysUntilItsLastTaskHasEnded() throws IOException {
+        Path unused = installVersion("first");
+        Path used = installVersion("second");
+        Path current = installVersion("third");
+        String name = String.valueOf(used.getFileName());
+        OlderRuntimes older = new OlderRuntimes(current, Map.of("a", name, "b", name));
 
-        assertThat(first).doesNotExist();
-        assertThat(second).content().endsWith("# second\n");
-        assertThat(third).content().endsWith("# third\n");
+        older.release("a");
+        older.sweep();
+        assertThat(unused).doesNotExist();
+        assertThat(used.resolve("Step/Job.pm")).content().endsWith("# second\n");
+
+        older.release("b");
+        assertThat(used).doesNotExist();
+        assertThat(current.resolve("slurm/srun")).isExecutable();
     }
 
     @Test
     void aDamagedModuleIsMended() throws IOException {
-        Files.writeString(installVersion("only"), "");
+        Files.writeString(installVersion("only").resolve("Step/Job.pm"), "");
 
-        assertThat(installVersion("only")).content().endsWith("# only\n");
+        assertThat(installVersion("only").resolve("Step/Job.pm")).content().endsWith("# only\n");
     }
 
-    /** A program of 0.4.0 that has just started loads its libraries from beside itself. */
     @Test
-    void theLibrariesOfARunningReleaseStay() throws IOException {
-        Path library = Files.writeString(scripts.resolve("surestate-pmi.pl"), "1;");
-        Path program = Files.writeString(scripts.resolve("surestate-step"), "old");
+    void theFilesOfAReleaseStayUntilItsLastTaskHasEnded() throws IOException {
+        Files.createSymbolicLink(scripts.resolve("step"), Files.createDirectory(scripts.resolve("step-1")));
+        List<String> files = List.of("surestate-step", "surestate-park", "step/Syscalls.pm", "launcher.pl");
+        for (String file : files) {
+            Files.writeString(scripts.resolve(file), "old");
+        }
+        Path current = StepRuntime.install(scripts);
+        OlderRuntimes older = new OlderRuntimes(current, Map.of("a", OlderRuntimes.UNVERSIONED));
 
-        StepRuntime.install(scripts);
+        older.sweep();
+        assertThat(files).allSatisfy(file -> assertThat(scripts.resolve(file)).hasContent("old"));
 
-        assertThat(library).hasContent("1;");
-        assertThat(program).hasSameBinaryContentAs(SOURCES.resolve("surestate-step"));
+        older.release("a");
+        assertThat(scripts.toFile().list())
+                .containsExactlyInAnyOrder("launcher.pl", "mounts", String.valueOf(current.getFileName()));
+    }
+
+    @Test
+    void aJobDoesNotInheritTheVersionOfTheJobThatSubmittedIt() {
+        String other = "/e/lib/runtime-" + new UUID(1, 2);
+
+        assertThat(StepRuntime.addToPath(
+                        other + "/slurm:/d/lib/slurm:/d/lib64:/x/d/lib:/d/lib:" + other, Path.of("/d/lib/v")))
+                .isEqualTo("/d/lib/v/slurm:/d/lib/v/slurm:/d/lib64:/x/d/lib:/d/lib/v:/d/lib/v:/d/lib/v:/d/lib");
     }
 }

@@ -18,6 +18,7 @@ use Step::Protocol qw(ALLOCATION_FILE HOST_FILE INTERACTIVE_PROGRAM NOT_FOUND OL
     SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
 use Step::SlurmMode ();
 use Step::SlurmText ();
+use Step::Tree qw(listed_in);
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
 my %option;
@@ -47,12 +48,11 @@ sub on_path {
     return map { "$_/$program" } split /:/, $ENV{PATH};
 }
 
-# Returns the processes that srun started on this node.
+# Returns the processes that srun started on this node, except on a terminal.
 sub ranks {
     opendir my $directory, $state or return;
-    # Nothing empties the list of a step on a terminal.
     my @steps = grep { index($_, STEP_DIRECTORY_PREFIX) == 0 && !-e join('/', $state, $_, TERMINAL_FILE) } readdir $directory;
-    return map { lines("$state/$_/" . PIDS_FILE) } @steps;
+    return map { listed_in("$state/$_/" . PIDS_FILE) } @steps;
 }
 
 # Gives these pairs of a host and its slots to a plain mpirun.
@@ -187,8 +187,6 @@ sub run_script {
 
 sub main {
     my (undef, @words) = @_;
-    # The job's PERL_UNICODE may have made Perl decode the script, whose bytes must stay as they are.
-    utf8::encode($_) for grep { utf8::is_utf8($_) } @words;
     while ((my $word = shift(@words) // '--') ne '--') {
         my ($key, $value) = split /=/, $word, 2;
         $option{$key} = $value;

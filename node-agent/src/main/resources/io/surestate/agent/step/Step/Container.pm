@@ -7,8 +7,8 @@
 package Step::Container;
 use strict;
 use warnings;
-use Fcntl qw(LOCK_EX LOCK_NB LOCK_SH);
-use Step::Files qw(by_kind encode_fields slurp write_file);
+use Fcntl qw(LOCK_EX);
+use Step::Files qw(by_kind encode_fields is_locked lock_file slurp write_file);
 use Step::Job qw(state_directory step_directory);
 use Step::Process qw(pause);
 use Step::Protocol qw(STOP_FILE);
@@ -33,15 +33,7 @@ sub directory {
 
 # Serializes starting, joining and ending the job's containers. Nothing is locked once the job's files are gone.
 sub lock_all {
-    open my $lock, '>>', state_directory() . '/containers.lock' or return 1;
-    flock $lock, LOCK_EX;
-    return $lock;
-}
-
-sub is_locked {
-    my ($path) = @_;
-    open my $file, '<', $path or return 0;
-    return !flock $file, LOCK_SH | LOCK_NB;
+    return lock_file(state_directory() . '/containers.lock') // 1;
 }
 
 sub is_running {
@@ -53,9 +45,7 @@ sub is_running {
 sub mark_running {
     my ($self) = @_;
     unlink "$self->{directory}/config";
-    open my $file, '>', "$self->{directory}/running" or die "$self->{directory}/running: $!\n";
-    flock $file, LOCK_EX;
-    return $file;
+    return lock_file("$self->{directory}/running") // die "$self->{directory}/running: $!\n";
 }
 
 sub step_files {

@@ -6,6 +6,7 @@ use warnings;
 use Step::Files qw(append_file slurp);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE log_step step_directory step_id);
 use Step::Protocol qw(CONTROL_FILE RUNNING_FILE);
+use Step::Tree qw(listed_in);
 
 sub new {
     my ($class, $directory) = @_;
@@ -25,7 +26,7 @@ sub requests {
 sub signal_terminal {
     my ($directory, $request) = @_;
     my $signal = $request eq 'cancel' ? 'KILL' : ($request =~ /\Asignal (\d+)\z/)[0] // return;
-    kill $signal, split ' ', slurp("$directory/" . PIDS_FILE) // '' if -e join('/', $directory, TERMINAL_FILE);
+    kill $signal, listed_in("$directory/" . PIDS_FILE) if -e join('/', $directory, TERMINAL_FILE);
     return;
 }
 

@@ -2,9 +2,10 @@
 package Step::Directory;
 use strict;
 use warnings;
-use Step::Files qw(slurp touch write_file);
+use Step::Files qw(append_file slurp touch write_file);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE fail state_directory step_directory);
 use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE STEP_DIRECTORY_PREFIX STOP_FILE);
+use Step::Tree qw(identity_of listed_in);
 
 my $JOB_STOPS_FILE = 'job-stops';
 
@@ -48,6 +49,27 @@ sub store {
     return;
 }
 
+# Creates an empty file unless it exists, and returns when it was created.
+sub mark_once {
+    my ($self, $name) = @_;
+    mkdir $self->{path}, 0700;
+    $self->store($name) if !$self->has($name);
+    return (stat $self->path($name))[9] // time;
+}
+
+# Adds a process to a file that Step::Tree reads.
+sub add_process {
+    my ($self, $name, $pid) = @_;
+    append_file($self->path($name), identity_of($pid) . "\n");
+    return;
+}
+
+# This file names the supervisor while it runs. It lies beside the directory, which srun may delete before that ends.
+sub supervisor_file {
+    my ($self) = @_;
+    return "$self->{path}.supervisor";
+}
+
 # Deletes the directories of the earlier steps of the same srun node, except for those with these numbers, which still run.
 # Otherwise a job of many steps would fill the node. What a container keeps there stays.
 sub remove_ended_steps {
@@ -59,8 +81,8 @@ sub remove_ended_steps {
     for my $number (grep { $_ < $own && !$running{$_} } map { /\A\Q$prefix\E(\d+)\z/ } readdir $entries) {
         my $path = step_directory($origin . $number);
         # Its srun may have been killed, and have left the ranks running.
-        next if -s join('/', $path, PIDS_FILE) && !-e join('/', $path, TERMINAL_FILE);
-        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, STOP_FILE, TERMINAL_FILE, qw(out err lock status);
+        next if listed_in("$path/" . PIDS_FILE) || listed_in("$path.supervisor");
+        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, STOP_FILE, TERMINAL_FILE, qw(out err lock status attached terminated);
         unlink $path . INPUT_SUFFIX . '/closed';
         rmdir for "$path/started", $path, $path . INPUT_SUFFIX;
     }

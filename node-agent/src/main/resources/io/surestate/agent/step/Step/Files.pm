@@ -4,7 +4,10 @@ use strict;
 use warnings;
 use Exporter qw(import);
 
-our @EXPORT_OK = qw(slurp write_file append_file touch encode_fields read_fields by_kind);
+our @EXPORT_OK = qw(slurp write_file append_file touch lock_file is_locked encode_fields read_fields by_kind);
+
+# Fcntl has these too, but loading that module would slow the start of every step.
+use constant { LOCK_SH => 1, LOCK_EX => 2, LOCK_NB => 4 };
 
 # Returns nothing if the file cannot be opened.
 sub slurp {
@@ -33,6 +36,20 @@ sub touch {
     my ($path) = @_;
     write_file($path);
     return;
+}
+
+# Waits for the lock of a file, and returns the handle that holds it; nothing if the file cannot be created.
+sub lock_file {
+    my ($path) = @_;
+    open my $file, '>>', $path or return;
+    flock $file, LOCK_EX;
+    return $file;
+}
+
+sub is_locked {
+    my ($path) = @_;
+    open my $file, '<', $path or return 0;
+    return !flock $file, LOCK_SH | LOCK_NB;
 }
 
 sub encode_fields {

@@ -64,11 +64,11 @@ sub process_ended {
     return;
 }
 
-# Kills the epilogs that have run for too long, and returns whether any has yet to end.
+# Kills the epilogs that have run for too long, and returns the pids of those that have yet to end.
 sub poll {
     my ($self) = @_;
     kill '-KILL', grep { time > $self->{deadlines}{$_} } keys %{ $self->{deadlines} };
-    return scalar %{ $self->{deadlines} };
+    return keys %{ $self->{deadlines} };
 }
 
 1;

@@ -4,9 +4,8 @@ package Step::Input;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFL O_NONBLOCK);
-use IO::Select;
 use Step::Files qw(touch);
-use Step::Process qw(POLL_SECONDS READ_BYTES pause);
+use Step::Process qw(POLL_SECONDS READ_BYTES ready);
 use Step::Protocol qw(INPUT_SUFFIX);
 
 # The input may run this far ahead of the rank that has read least.
@@ -48,9 +47,8 @@ sub pump {
 # Gives each reader as much of the buffer as its pipe takes.
 sub write_ahead {
     my ($buffer, @readers) = @_;
-    my $behind = IO::Select->new(map { [ $_->{to}, $_ ] } grep { $_->{at} < length ${$buffer} } @readers);
-    pause(CHUNK_POLL_SECONDS) if !$behind->count;
-    for my $reader (map { $_->[1] } $behind->can_write(POLL_SECONDS)) {
+    my @behind = map { [ $_->{to}, $_ ] } grep { $_->{at} < length ${$buffer} } @readers;
+    for my $reader (map { $_->[1] } ready(write => CHUNK_POLL_SECONDS, @behind)) {
         my $written = syswrite $reader->{to}, ${$buffer}, READ_BYTES, $reader->{at};
         $reader->{at} += $written // 0;
         $reader->{closed} = !defined $written && $!{EPIPE};

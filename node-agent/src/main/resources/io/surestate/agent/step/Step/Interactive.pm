@@ -6,8 +6,7 @@ package Step::Interactive;
 use strict;
 use warnings;
 use Cwd qw(getcwd);
-use Fcntl qw(LOCK_EX);
-use Step::Files qw(encode_fields read_fields write_file);
+use Step::Files qw(encode_fields lock_file read_fields write_file);
 use Step::Job qw(decode_variables state_directory);
 use Step::Process qw(HUNG_UP exec_failure_code exit_code_of pause);
 
@@ -37,9 +36,7 @@ sub await {
 }
 
 sub lock_session {
-    open my $lock, '>>', "$state/session" or die "srun: $state/session: $!\n";
-    flock $lock, LOCK_EX;
-    return $lock;
+    return lock_file("$state/session") // die "srun: $state/session: $!\n";
 }
 
 sub hold {

@@ -9,16 +9,16 @@ use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DI
 our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory state_directory step_directory step_id log_step stop_grace_seconds
     decode_variables expand_file_name memory_mebibytes uptime report fail refuse);
 
-# This file of a step lists its ranks that run on this node.
+# This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
 use constant PIDS_FILE => 'pids';
 # This one exists if its only rank runs on a terminal.
 use constant TERMINAL_FILE => 'terminal';
 
 my $STATE = ($ENV{SURESTATE_HOSTFILE} // '') =~ s{[^/]+/[^/]+\z}{STATE_DIRECTORY}er;
 
-# Returns the directory with the programs, which is above that of this version's modules.
+# Returns the directory with the programs and modules of this version.
 sub scripts_directory {
-    return __FILE__ =~ s{/[^/]+/Step/Job[.]pm\z}{}r;
+    return __FILE__ =~ s{/Step/Job[.]pm\z}{}r;
 }
 
 # Returns the directory in which the job's programs on this node keep their files.

@@ -9,12 +9,11 @@ package Step::OpenMpi;
 use strict;
 use warnings;
 use Fcntl qw(O_RDWR);
-use IO::Select;
 use POSIX ();
 use Step::Files qw(slurp);
 use Step::Job qw(fail);
 use Step::Pmi;
-use Step::Process qw(WNOHANG exit_code_of pause reset_signals);
+use Step::Process qw(WNOHANG exit_code_of pause ready reset_signals);
 
 use constant { POLL_SECONDS => 0.01, START_SECONDS_MAX => 300, END_POLLS => 200, NOT_INSTALLED => 200 };
 
@@ -126,6 +125,11 @@ sub process_ended {
     return;
 }
 
+sub processes {
+    my ($self) = @_;
+    return keys %{ $self->{children} };
+}
+
 sub reap {
     my ($self) = @_;
     waitpid($_, WNOHANG) > 0 and $self->process_ended($_, $?) for keys %{ $self->{children} };
@@ -134,9 +138,7 @@ sub reap {
 
 sub poll {
     my ($self) = @_;
-    my $sockets = IO::Select->new($self->{pmi}->sockets);
-    pause(POLL_SECONDS) if !$sockets->count;
-    $_->[1]->() for $sockets->can_read(POLL_SECONDS);
+    $_->[1]->() for ready(read => POLL_SECONDS, $self->{pmi}->sockets);
     $self->reap;
     return;
 }

@@ -2,25 +2,24 @@
 package Step::Output;
 use strict;
 use warnings;
-use IO::Handle;
-use IO::Select;
 use Step::Files qw(append_file touch);
 use Step::Job qw(fail state_directory);
-use Step::Process qw(READ_BYTES pause);
+use Step::Process qw(READ_BYTES ready);
 use Step::Protocol qw(COPY_BYTES_MAX OLDER_COPY_SUFFIX PRINTED_FILE STEP_OUTPUT_SUFFIX WATCH_VARIABLE);
 use Step::SlurmMode ();
 
 use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, UNFINISHED_BYTES_MAX => 1024, EINTR => 4, EIO => 5, EAGAIN => 11, EPIPE => 32 };
-# So many reads empty a pseudo terminal.
-use constant TERMINAL_READS => 32;
+# A pseudo terminal holds at most so much, and this request of fcntl(2) tells how much a pipe does.
+use constant { TERMINAL_BYTES => 1 << 17, F_GETPIPE_SZ => 1032 };
 
-# A PMI server, if there is one, is served in the same wait and sees the ranks' errors.
+# A PMI server, if there is one, is served in the same wait and sees the ranks' errors. $on_stall is called about once a second
+# while a reader takes nothing.
 sub new {
-    my ($class, $pmi, $unbuffered) = @_;
+    my ($class, $pmi, $unbuffered, $on_stall) = @_;
     my $on_terminal = $unbuffered && Step::SlurmMode::unbuffers_through_terminal();
     require Step::Pty if $on_terminal;
-    return bless { pmi => $pmi, unbuffered => $unbuffered, on_terminal => $on_terminal, streams => IO::Select->new, printed_at => 0,
-        exit_poll_seconds => 0 }, $class;
+    return bless { pmi => $pmi, unbuffered => $unbuffered, on_terminal => $on_terminal, streams => [], printed_at => 0,
+        on_stall => $on_stall, messages => [], exit_poll_seconds => 0 }, $class;
 }
 
 # Returns the pipe to which the rank writes its "output" or its "error".
@@ -35,18 +34,17 @@ sub open_stream {
         open $to, '>>', $path or fail("$path: $!");
         push @{ $self->{files} }, [ $to, $path ];
     }
-    binmode $to;
     my ($from, $end) = $self->{on_terminal} && $kind eq 'output' ? Step::Pty::open_pair() : ();
     if (!$from) {
         pipe $from, $end or fail("pipe: $!");
     }
-    $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind, path => $path } ]);
+    push @{ $self->{streams} }, [ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind, path => $path } ];
     return $end;
 }
 
 sub is_open {
     my ($self) = @_;
-    return $self->{streams}->count > 0;
+    return scalar @{ $self->{streams} };
 }
 
 # The agent does not see what goes to a rank's own file or to a pipe of the script, nor a line that is held back here. With a
@@ -78,14 +76,29 @@ sub mark_printed {
 
 # Waits for a full pipe even if it has O_NONBLOCK, as Node.js leaves its pipes. Returns false if it had to drop text.
 sub write_all {
-    my ($to, $text) = @_;
+    my ($self, $to, $text) = @_;
+    local $self->{is_writing} = 1;
+    local $SIG{ALRM} = sub { };
     while (length $text) {
+        alarm 1;
         my $written = syswrite $to, $text;
+        alarm 0;
         return 0 if !defined $written && $! != EAGAIN && $! != EINTR;
-        IO::Select->new($to)->can_write if !defined $written;
+        ready(write => 1, [$to]) if !defined $written && $! == EAGAIN;
         substr $text, 0, $written // 0, '';
+        $self->{on_stall}->() if length $text;
     }
     return 1;
+}
+
+# Prints messages of this process. Those that come up during a write wait for the next call.
+sub print_message {
+    my ($self, @texts) = @_;
+    push @{ $self->{messages} }, @texts;
+    # Perl turns off the handler of warnings while that runs.
+    local $SIG{__WARN__} = sub { push @{ $self->{messages} }, @_ };
+    $self->write_all(\*STDERR, shift @{ $self->{messages} }) while @{ $self->{messages} } && !$self->{is_writing};
+    return;
 }
 
 # Reports the error in $! once for each file.
@@ -114,7 +127,7 @@ sub emit {
         $text =~ s/(?<![\n\r])\z/\n/ if $all || !$self->{unbuffered};
         $stream->{in_line} = $text !~ /[\n\r]\z/;
     }
-    return if write_all($stream->{to}, $text);
+    return if $self->write_all($stream->{to}, $text);
     # A reader that has gone from a pipe or a terminal wants no more.
     $self->report_unwritten($stream->{path} // "of standard $stream->{kind}") if $! != EPIPE && ($! != EIO || -f $stream->{to});
     return;
@@ -134,33 +147,37 @@ sub next_wait {
 # Waits at most so long for output and PMI requests, and handles what has come.
 sub copy {
     my ($self, $seconds_max) = @_;
-    my ($streams, $pmi) = @{$self}{qw(streams pmi)};
-    my $sources = $pmi ? IO::Select->new($streams->handles, $pmi->sockets) : $streams;
-    my $seconds = $self->next_wait($seconds_max);
-    pause($seconds) if !$sources->count;
-    for my $source ($sources->can_read($seconds)) {
-        my $stream = $source->[1];
-        if (ref $stream eq 'CODE') {
-            $stream->();
-            next;
-        }
-        my $read = sysread $stream->{from}, $stream->{pending}, READ_BYTES, length $stream->{pending};
-        $self->show_to_agent($stream, substr $stream->{pending}, -$read) if $read;
-        $pmi->read_errors($stream->{pending}) if $pmi && $stream->{kind} eq 'error';
-        $self->emit($stream, !$read);
-        $streams->remove($source) if !$read;
-    }
+    my @ready = do {
+        # The end of a rank ends the wait, also if a daemon keeps its streams open.
+        local $SIG{CHLD} = sub { };
+        ready(read => $self->next_wait($seconds_max), @{ $self->{streams} }, $self->{pmi} ? $self->{pmi}->sockets : ());
+    };
+    ref $_ eq 'CODE' ? $_->() : $self->copy_stream($_) for map { $_->[1] } @ready;
+    $self->print_message;
     return;
 }
 
-# One read empties a pipe. This does not wait for its end, because daemons that a rank left behind may keep it open.
+# Returns how many bytes it has read.
+sub copy_stream {
+    my ($self, $stream) = @_;
+    my $read = sysread $stream->{from}, $stream->{pending}, READ_BYTES, length $stream->{pending};
+    $self->show_to_agent($stream, substr $stream->{pending}, -$read) if $read;
+    $self->{pmi}->read_errors($stream->{pending}) if $self->{pmi} && $stream->{kind} eq 'error';
+    $self->emit($stream, !$read);
+    $self->{streams} = [ grep { $_->[1] != $stream } @{ $self->{streams} } ] if !$read;
+    return $read;
+}
+
+# Copies as much as each pipe can hold. It does not wait for the end, because a daemon of a rank may write for ever.
 sub finish {
     my ($self) = @_;
     $self->copy(0);
-    for (1 .. ($self->{on_terminal} ? TERMINAL_READS : 0)) {
-        $self->copy(0) if $self->{streams}->can_read(0);
+    for my $stream (map { $_->[1] } @{ $self->{streams} }) {
+        my $bytes = fcntl($stream->{from}, F_GETPIPE_SZ, 0) || TERMINAL_BYTES;
+        $bytes -= $self->copy_stream($stream) || $bytes while $bytes > 0 && ready(read => 0, [ $stream->{from} ]);
+        $self->emit($stream, 1);
     }
-    $self->emit($_->[1], 1) for $self->{streams}->handles;
+    $self->print_message;
     # NFS may report a full quota only now.
     close $_->[0] or $self->report_unwritten($_->[1]) for @{ delete $self->{files} // [] };
     return;

@@ -102,7 +102,7 @@ sub park {
     # Perl has warned of a missing locale already.
     local $ENV{PERL_BADLANG} = $ENV{PERL_BADLANG} // 0;
     fcntl $_, $F_SETFD, 0 for values %kept, @awaited;
-    exec { $0 =~ s{slurm/srun\z}{surestate-park}r } 'srun', pack('C*', @bytes), $^X, $0, $RESUME . join(',', %state), @{$arguments};
+    exec { $0 =~ s{slurm/srun\z}{surestate-park}r } 'srun', pack('C*', @bytes), $^X, '-tXC0', $0, $RESUME . join(',', %state), @{$arguments};
     fcntl $_, $F_SETFD, $FD_CLOEXEC for values %kept, @awaited;
     return;
 }

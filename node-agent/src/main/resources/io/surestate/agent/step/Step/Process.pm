@@ -5,11 +5,11 @@ use warnings;
 use Exporter qw(import);
 use Step::Protocol qw(NOT_FOUND SIGNAL_BASE);
 
-our @EXPORT_OK = qw(HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECONDS READ_BYTES WNOHANG
-    signal_of exit_code_of exec_failure exec_failure_code pause read_input reset_signals);
+our @EXPORT_OK = qw(BROKEN_PIPE HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECONDS READ_BYTES WNOHANG
+    signal_of exit_code_of exec_failure exec_failure_code pause read_input ready reset_signals);
 
 use constant { HUNG_UP => SIGNAL_BASE + 1, INTERRUPTED => SIGNAL_BASE + 2, KILLED => SIGNAL_BASE + 9, TERMINATED => SIGNAL_BASE + 15 };
-use constant { NOT_EXECUTABLE => 126, POLL_SECONDS => 0.1, READ_BYTES => 65536 };
+use constant { BROKEN_PIPE => SIGNAL_BASE + 13, NOT_EXECUTABLE => 126, POLL_SECONDS => 0.1, READ_BYTES => 65536 };
 # POSIX has this constant of linux/wait.h too, but loading that module would slow the start of every step.
 use constant WNOHANG => 1;
 
@@ -53,6 +53,16 @@ sub pause {
     return;
 }
 
+# Waits until some of the sources, each a list that begins with a handle, are ready to "read" or to "write", and returns those.
+# IO::Select does this too, but loading that module would slow the start of every step.
+sub ready {
+    my ($direction, $seconds, @sources) = @_;
+    my %bits = (read => '', write => '');
+    vec($bits{$direction}, fileno $_->[0], 1) = 1 for @sources;
+    return if select($bits{read}, $bits{write}, undef, $seconds) <= 0;
+    return grep { vec $bits{$direction}, fileno $_->[0], 1 } @sources;
+}
+
 # Returns so many bytes of standard input. If that ends first, the caller is gone, and this process exits.
 sub read_input {
     my ($bytes) = @_;
@@ -63,7 +73,7 @@ sub read_input {
 
 # Undoes what the supervisor set, in a child that is about to run another program.
 sub reset_signals {
-    $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP);
+    $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP __WARN__);
     return;
 }
 

@@ -3,16 +3,24 @@ package Step::Supervisor;
 use strict;
 use warnings;
 use Step::Control;
+use Step::Files qw(write_file);
 use Step::Job qw(PIDS_FILE fail log_step report stop_grace_seconds);
 use Step::Launcher;
 use Step::Output;
-use Step::Process qw(POLL_SECONDS TERMINATED WNOHANG exit_code_of pause reset_signals signal_of);
+use Step::Process qw(BROKEN_PIPE POLL_SECONDS TERMINATED WNOHANG exit_code_of pause reset_signals signal_of);
 use Step::Protocol qw(INPUT_FILE RUNNING_FILE);
 use Step::SlurmMode ();
 use Step::SlurmText ();
+use Step::Tree qw(descendants identity_of);
+use Syscalls qw(PR_SET_CHILD_SUBREAPER PR_SET_PDEATHSIG try_call);
 
 # In a stop of the job, srun gets its signal up to so much earlier than this process.
 use constant JOB_STOP_LEAD_SECONDS => 3 * POLL_SECONDS;
+use constant SIGKILL => 9;
+
+# This is the pid of the supervisor while it runs. If it fails, as on the output file of a later rank, it leaves no rank behind.
+my $supervising = 0;
+END { kill_descendants() if $supervising == $$ }
 
 # $srun is the pid of srun if that is this process's parent, and false on the step's other nodes.
 sub new {
@@ -34,22 +42,61 @@ sub new {
 sub run {
     my ($self) = @_;
     $self->handle_signals;
+    # The orphans of the ranks become children of this process, so that no daemon gets out of its sight.
+    try_call(prctl => PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
+    my $file = $self->{directory}->supervisor_file;
+    write_file($file, identity_of($$) . "\n") or fail("$file: $!");
+    $supervising = $$;
+    my $code = $self->supervise;
+    $supervising = 0;
+    unlink $file;
+    return $code;
+}
+
+sub supervise {
+    my ($self) = @_;
     $self->{launcher}->enter_directory;
     $self->{launcher}->renumber_gpus if !$self->{srun};
-    return TERMINATED if $self->is_job_stopping;
+    return TERMINATED if $self->is_job_stopping || $self->{directory}->is_stop_requested;
     $self->{directory}->remove_ended_steps(split / /, $_) for @{ $self->{plan}{'running-steps'} // [] };
     $self->start_helpers;
     $self->start_ranks;
+    local $SIG{__WARN__} = sub { $self->{output}->print_message(@_) };
     # In a stop of the job, a rank's children may still save their work when the rank has ended.
-    while ($self->has_epilogs || $self->has_ranks || $self->is_job_stopping && $self->{output}->is_open) {
+    while ($self->epilogs || $self->has_ranks || $self->{kill_at} && $self->processes || $self->is_job_stopping && $self->{output}->is_open) {
         $self->{output}->copy(POLL_SECONDS);
-        $self->reap;
-        $self->obey(@{$_}) for $self->{control}->requests;
-        $self->terminate_ranks if $self->may_terminate_ranks && $self->must_end;
-        $self->signal_ranks('KILL') if $self->is_grace_over;
+        $self->watch;
     }
     $self->finish;
-    return $self->mpi_failure || $self->{exit_code};
+    return $self->{pipe_broken} ? BROKEN_PIPE : $self->mpi_failure || $self->{exit_code};
+}
+
+# Step::Output calls this too while a reader has stalled, and so may do that from within any message.
+sub watch {
+    my ($self) = @_;
+    $self->reap;
+    $self->obey(@{$_}) for $self->{control}->requests;
+    # Processes get SIGTERM only once, since a second one would interrupt their handlers.
+    $self->terminate_ranks if !$self->were_ranks_terminated && $self->must_end;
+    kill KILL => $self->processes if $self->{kill_at} && time > $self->{kill_at};
+    return;
+}
+
+# Returns the ranks and all that they have started.
+sub processes {
+    my ($self) = @_;
+    return descendants([$$], $self->{pump} // (), $self->epilogs, $self->{open_mpi} ? $self->{open_mpi}->processes : ());
+}
+
+# Returns when this process has no child, which unlike a search of /proc proves that nothing is left.
+sub kill_descendants {
+    local $? = 0;
+    while ((my $ended = waitpid -1, WNOHANG) >= 0) {
+        next if $ended;
+        kill KILL => descendants([$$]);
+        pause(POLL_SECONDS / 4);
+    }
+    return;
 }
 
 # Takes a request of Step::Control.
@@ -61,8 +108,8 @@ sub obey {
         delete $self->{deadlines}{'--time'};
         $self->{deadlines}{'--time'} = $self->{started_at} + $value if $value;
     } elsif ($kind eq 'cancel' && $self->has_ranks) {
-        $self->report_cancellation('');
         $self->{kill_at} = 1;
+        $self->report_cancellation('');
     }
     return;
 }
@@ -96,15 +143,15 @@ sub report_stragglers {
     return;
 }
 
-sub has_epilogs {
+sub epilogs {
     my ($self) = @_;
-    return $self->{epilogs} && $self->{epilogs}->poll;
+    return $self->{epilogs} ? $self->{epilogs}->poll : ();
 }
 
-# Any one of these conditions ends the ranks that still run.
+# Any one of these conditions ends all processes of the step.
 sub must_end {
     my ($self) = @_;
-    return $self->reached_limit || $self->is_cancelled || $self->mpi_failure || $self->has_fatal_exit;
+    return $self->has_ranks && $self->reached_limit || $self->is_cancelled || $self->mpi_failure || $self->has_fatal_exit;
 }
 
 # Returns the option, --time or --wait, whose limit has passed.
@@ -114,10 +161,10 @@ sub reached_limit {
     return $option;
 }
 
-# srun has asked for the stop, or was killed before it could.
+# srun has asked for the stop, or was killed before it could, or its output has lost its reader.
 sub is_cancelled {
     my ($self) = @_;
-    return $self->{directory}->is_stop_requested || $self->{srun} && getppid != $self->{srun};
+    return $self->{pipe_broken} || $self->{directory}->is_stop_requested || $self->{srun} && getppid != $self->{srun};
 }
 
 # Returns the step's exit code once a rank on any node has aborted MPI, or has left the others waiting.
@@ -131,12 +178,6 @@ sub has_fatal_exit {
     return $self->{exit_code} && $self->{plan}{'kill-on-bad-exit'};
 }
 
-# Ranks get SIGTERM only once, since a second one would interrupt their handlers.
-sub may_terminate_ranks {
-    my ($self) = @_;
-    return $self->has_ranks && !$self->were_ranks_terminated;
-}
-
 sub were_ranks_terminated {
     my ($self) = @_;
     return $self->{kill_at} || $self->is_job_stopping;
@@ -146,11 +187,6 @@ sub were_ranks_terminated {
 sub is_job_stopping {
     my ($self) = @_;
     return $self->{job_stops};
-}
-
-sub is_grace_over {
-    my ($self) = @_;
-    return $self->{kill_at} && time > $self->{kill_at};
 }
 
 sub has_ranks {
@@ -164,6 +200,7 @@ sub handle_signals {
     setpgrp if $self->{srun};
     $SIG{TERM} = sub { $self->{job_stops} = 1; $self->{directory}->mark_job_stopping };
     $SIG{$_} = 'IGNORE' for qw(INT HUP);
+    $SIG{PIPE} = sub { $self->{pipe_broken} = 1 } if ($SIG{PIPE} // '') ne 'IGNORE';
     return;
 }
 
@@ -176,7 +213,7 @@ sub start_helpers {
         require Step::Pmi;
         $self->{pmi} = Step::Pmi->new($plan, scalar @ranks);
     }
-    $self->{output} = Step::Output->new($self->{pmi}, $plan->{unbuffered});
+    $self->{output} = Step::Output->new($self->{pmi}, $plan->{unbuffered}, sub { $self->watch });
     for my $epilog (@{ $plan->{'task-epilog'} // [] }) {
         require Step::Hooks;
         $self->{epilogs} = Step::Hooks->new($epilog);
@@ -203,6 +240,7 @@ sub start_pump {
     }
     $self->{pump} = fork // fail("fork: $!");
     return if $self->{pump};
+    try_call(prctl => PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
     delete $self->{pipes};
     $self->{input}->pump(@ends);
     exit 0;
@@ -214,7 +252,6 @@ sub start_ranks {
     if (!$ended_in_wait_for_mpirun) {
         $self->start_rank($_) for $self->{launcher}->ranks;
     }
-    $self->publish_pids;
     $self->{started_at} = time;
     $self->{deadlines}{'--time'} = time + $_ for @{ $self->{plan}{seconds} // [] };
     return;
@@ -237,15 +274,9 @@ sub start_rank {
         open STDERR, '>&', $error;
         $self->{launcher}->exec_rank($rank, %extra);
     }
+    $self->{directory}->add_process(PIDS_FILE, $pid);
     $pmi->rank_started($number, $pid) if $pmi;
     $self->{running}{$pid} = $number;
-    return;
-}
-
-# Step::Batch sends the job's signals to these processes.
-sub publish_pids {
-    my ($self) = @_;
-    $self->{directory}->store(PIDS_FILE, map { "$_\n" } keys %{ $self->{running} });
     return;
 }
 
@@ -269,15 +300,14 @@ sub describe_signal {
 sub rank_ended {
     my ($self, $number, $status) = @_;
     my ($code, $signal) = (exit_code_of($status), signal_of($status));
-    report(error => "task $number: " . ($signal ? describe_signal($signal) : "Exited with exit code $code")) if $status;
     # The code of a rank that this process terminated must not hide the failure that was the cause.
     my $keeps_cause = $self->{kill_at} && $self->{exit_code};
     $self->{exit_code} = $code if $code > $self->{exit_code} && !$keeps_cause;
+    $self->{deadlines}{'--wait'} //= time + $_ for @{ $self->{plan}{wait} // [] };
+    report(error => "task $number: " . ($signal ? describe_signal($signal) : "Exited with exit code $code")) if $status && !$self->{pipe_broken};
     $self->{pmi}->rank_ended($number, $code) if $self->{pmi} && !$self->were_ranks_terminated;
     $self->{open_mpi}->rank_ended($number, $code) if $self->{open_mpi};
     $self->start_epilog($number) if $self->{epilogs};
-    $self->{deadlines}{'--wait'} //= time + $_ for @{ $self->{plan}{wait} // [] };
-    $self->publish_pids if !$self->{directory}->is_gone && !$self->is_job_stopping;
     return;
 }
 
@@ -290,20 +320,16 @@ sub start_epilog {
 
 sub terminate_ranks {
     my ($self) = @_;
-    my $limit = $self->reached_limit;
-    pause(JOB_STOP_LEAD_SECONDS);
+    my $limit = $self->has_ranks && $self->reached_limit || '';
+    pause(JOB_STOP_LEAD_SECONDS) if $self->processes;
     return if $self->is_job_stopping;
-    $self->report_cancellation(' DUE TO TIME LIMIT') if ($limit // '') eq '--time';
-    $self->report_stragglers if ($limit // '') eq '--wait';
     $self->{kill_at} = time + stop_grace_seconds();
-    $self->signal_ranks('TERM');
-    return;
-}
-
-# The signal goes to the process group of each rank.
-sub signal_ranks {
-    my ($self, $signal) = @_;
-    kill "-$signal", keys %{ $self->{running} };
+    my @others = grep { !exists $self->{running}{ getpgrp $_ } } $self->processes;
+    # A signal to a process group also reaches a child that is being forked.
+    kill '-TERM', keys %{ $self->{running} };
+    kill TERM => @others;
+    $self->report_cancellation(' DUE TO TIME LIMIT') if $limit eq '--time';
+    $self->report_stragglers if $limit eq '--wait';
     return;
 }
 
@@ -324,6 +350,8 @@ sub finish {
     $self->{open_mpi}->finish(sub { $self->is_ending_early }) if $self->{open_mpi};
     $self->{exit_code} ||= 1 if $self->{output}->has_lost_output;
     $self->{exit_code} ||= 1 if $self->{container} && !$self->{container}->leave;
+    kill_descendants() if $self->{kill_at};
+    truncate $self->{directory}->path(PIDS_FILE), 0;
     # srun was killed, and so cannot record the end.
     if ($self->{srun} && getppid != $self->{srun} && unlink $self->{directory}->path(RUNNING_FILE)) {
         log_step(cancel => $self->number);

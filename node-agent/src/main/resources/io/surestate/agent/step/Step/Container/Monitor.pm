@@ -10,9 +10,10 @@ use Step::Container::Rootfs;
 use Step::Files qw(encode_fields read_fields);
 use Step::Job qw(scripts_directory);
 use Step::Process qw(POLL_SECONDS pause);
+use Step::Tree qw(all_processes);
 use Syscalls;
 
-use constant { KILL_POLLS => 250, PR_SET_CHILD_SUBREAPER => 36 };
+use constant KILL_POLLS => 250;
 
 sub remove {
     my ($path) = @_;
@@ -25,8 +26,7 @@ sub members {
     my ($holder) = @_;
     my $namespace = readlink "/proc/$holder/ns/mnt" // return;
     return if $namespace eq readlink '/proc/self/ns/mnt';
-    opendir my $processes, '/proc' or return;
-    return grep { /\A\d+\z/ && $_ != $holder && (readlink("/proc/$_/ns/mnt") // '') eq $namespace } readdir $processes;
+    return grep { $_ != $holder && (readlink("/proc/$_/ns/mnt") // '') eq $namespace } all_processes();
 }
 
 # Kills what the ranks have left in the container, then squashfuse and the holder.
@@ -46,7 +46,7 @@ sub hold {
     setpgrp;
     # squashfuse inherits this, since the ranks need their files until the end of their grace period.
     $SIG{TERM} = 'IGNORE';
-    my @fields = eval { Step::Container::Rootfs::build($container->directory, scripts_directory() . '/mounts', $request, $description) };
+    my @fields = eval { Step::Container::Rootfs::build($container->directory, parent_of(scripts_directory()) . '/mounts', $request, $description) };
     print {$report} encode_fields(@fields ? (@fields, "pid $$") : 'error ' . $@ =~ s/\n\z//r);
     close $report;
     sysread $lifeline, my $unused, 1;

@@ -14,9 +14,14 @@ use Step::Supervisor;
 
 use constant JOB_STOP_POLLS => 50;
 
+# The daemon also stores its exit code if the supervisor fails. It holds the lock until then.
+my ($daemon, $daemon_directory, $daemon_lock) = (0);
+END { $daemon_directory->store('status', $?) if $daemon == $$ && !$daemon_directory->is_gone }
+
 sub main {
     my (undef, $directory, @sizes) = @_;
     my ($plan, $input) = map { read_input($_) } @sizes;
+    $directory->add_process('attached', $$);
     my @pipes = map { open_pipe($directory->path($_)) } qw(out err);
     if (!$directory->is_stop_requested && mkdir $directory->path('started')) {
         $directory->store(PLAN_FILE, $plan);
@@ -40,7 +45,6 @@ sub open_lock {
     return $lock;
 }
 
-# The daemon holds the lock until it has written the status.
 sub start_daemon {
     my ($directory, @pipes) = @_;
     my $lock = open_lock($directory);
@@ -52,10 +56,10 @@ sub start_daemon {
     open STDIN, '<', '/dev/null';
     open STDOUT, '>&', $pipes[0];
     open STDERR, '>&', $pipes[1];
+    ($daemon, $daemon_directory, $daemon_lock) = ($$, $directory, $lock);
     my $code = Step::Supervisor->new($directory)->run;
     pause(POLL_SECONDS) while !$directory->is_gone && IO::Select->new(@pipes)->can_read(0);
-    $directory->store('status', $code) if !$directory->is_gone;
-    exit 0;
+    exit $code;
 }
 
 # Waits to learn whether a SIGTERM is part of a stop of the job, whose last output is still to be copied.

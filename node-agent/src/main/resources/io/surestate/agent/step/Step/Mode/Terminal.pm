@@ -4,12 +4,14 @@ use strict;
 use warnings;
 use Step::Job qw(PIDS_FILE TERMINAL_FILE);
 use Step::Launcher;
+use Step::Process qw(TERMINATED);
 
 sub main {
     my (undef, $directory) = @_;
     my $launcher = Step::Launcher->new($directory);
     $directory->store(TERMINAL_FILE);
-    $directory->store(PIDS_FILE, "$$\n");
+    $directory->add_process(PIDS_FILE, $$);
+    return TERMINATED if $directory->is_stop_requested;
     $launcher->enter_directory;
     $launcher->renumber_gpus;
     my $container = $launcher->join_container;
