@@ -2,7 +2,6 @@ package io.surestate.api;
 
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ExecStart;
-import java.util.List;
 
 /**
  * Defines the constants that srun, the agent and the agent's Perl programs for steps share. The agent copies each into the Perl module
@@ -114,6 +113,9 @@ public final class StepProtocol {
     /** The output of a stopped step is still copied for so long after its grace period. */
     public static final int STOP_MARGIN_SECONDS = 5;
 
+    /** The mode {@code attach} prints this between two NULs if its output follows in numbered chunks. */
+    public static final String CHUNKS_MARKER = "surestate-output-chunks";
+
     /** The PMI server announces this limit of a value, with its terminating NUL. */
     public static final int PMI_VALUE_BYTES_MAX = 1_024;
 
@@ -145,7 +147,6 @@ public final class StepProtocol {
 
     /** Returns whether an Exec starts or controls a step. */
     public static boolean isOfStep(ExecStart start) {
-        return start.getCommandCount() > 0
-                && List.of(STEP_PROGRAM, CONTROL_PROGRAM, CONTAINER_PROGRAM).contains(start.getCommand(0));
+        return StepExec.of(start).isPresent();
     }
 }

@@ -1,11 +1,12 @@
 package io.surestate.agent.output;
 
-import io.surestate.api.StepProtocol;
+import io.surestate.api.StepExec;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ExecOrder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * Counts the exec sessions of a node. The steps of a task have a share of their own, which grows with its cores, so that they can
@@ -18,23 +19,28 @@ final class ExecLimits {
         CONNECTIONS
     }
 
-    /** A key is a {@link Shared} limit, or the id of an allocation. */
+    private record OfTask(String allocationId, StepExec kind) {}
+
+    /** A key is a {@link Shared} limit, or an {@link OfTask}. */
     private final Map<Object, Integer> open = new HashMap<>();
 
     /**
      * Returns what to run at the session's end, or empty beyond the limits.
      *
-     * @param cores counts those of the session's task
+     * @param cores counts those of the session's task; it reads the disk, and so is asked only if the task has many sessions
      */
-    Optional<Runnable> open(ExecOrder order, int cores) {
+    Optional<Runnable> open(ExecOrder order, IntSupplier cores) {
         if (order.getStart().getPort() != 0) {
             return take(Shared.CONNECTIONS, AgentLimits.withReserve(AgentLimits.FORWARDS_PER_NODE_MAX));
         }
-        return StepProtocol.isOfStep(order.getStart())
-                ? take(
-                        order.getAllocationId(),
-                        AgentLimits.EXECS_PER_NODE_MAX + cores * AgentLimits.STEP_EXECS_PER_CORE_MAX)
-                : take(Shared.COMMANDS, AgentLimits.withReserve(AgentLimits.EXECS_PER_NODE_MAX));
+        Optional<StepExec> kind = StepExec.of(order.getStart());
+        if (kind.isEmpty()) {
+            return take(Shared.COMMANDS, AgentLimits.withReserve(AgentLimits.EXECS_PER_NODE_MAX));
+        }
+        OfTask key = new OfTask(order.getAllocationId(), kind.get());
+        // The reserve covers the sessions that have already ended on the leader.
+        return take(key, StepExec.limit(0))
+                .or(() -> take(key, AgentLimits.withReserve(StepExec.limit(cores.getAsInt()))));
     }
 
     private synchronized Optional<Runnable> take(Object key, int limit) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.surestate.agent.launch.TaskExec;
+import io.surestate.api.StepExec;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ExecEnd;
 import io.surestate.api.v1.ExecOrder;
@@ -31,6 +32,9 @@ final class ExecSession implements ClientResponseObserver<ExecOutput, ExecReques
     private static final long CHECK_MILLIS = 10;
     /** Empty polls allowed after the command has exited; its children may keep the pipes open. */
     private static final int EMPTY_POLLS = 20;
+
+    /** Each session of a step holds two such buffers for as long as it lasts. */
+    private static final int READ_BYTES = 16 << 10;
 
     private static final int OUTPUTS = 2;
     private static final int SIGNAL_BASE = 128;
@@ -102,13 +106,31 @@ final class ExecSession implements ClientResponseObserver<ExecOutput, ExecReques
     private void copy(Process from, InputStream stream, Function<ByteString, ExecResponse.Builder> form) {
         threads.execute(() -> {
             try {
-                pump(from, stream, form);
+                if (StepExec.isRepeatable(order.getStart())) {
+                    pumpToEnd(stream, form);
+                } else {
+                    pump(from, stream, form);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
                 copied.countDown();
             }
         });
+    }
+
+    /** Copies a stream that no child of the command keeps open, which needs no polling. */
+    private void pumpToEnd(InputStream stream, Function<ByteString, ExecResponse.Builder> form)
+            throws InterruptedException {
+        byte[] buffer = new byte[READ_BYTES];
+        try {
+            int length = stream.read(buffer);
+            while (length > 0 && respond(form.apply(ByteString.copyFrom(buffer, 0, length)))) {
+                length = stream.read(buffer);
+            }
+        } catch (IOException killed) {
+            LOG.debug("Exec output closed: allocation={}", order.getAllocationId());
+        }
     }
 
     /** Never waits within a read, which nothing could end. */

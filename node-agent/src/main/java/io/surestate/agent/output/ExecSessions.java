@@ -2,7 +2,6 @@ package io.surestate.agent.output;
 
 import io.grpc.Channel;
 import io.surestate.agent.launch.TaskExec;
-import io.surestate.api.StepProtocol;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.ExecOrder;
@@ -28,8 +27,7 @@ public final class ExecSessions {
         ExecSession session = new ExecSession(order, entry, threads);
         AgentsGrpc.newStub(leader.get()).attachExec(session);
         threads.execute(() -> {
-            Optional<Runnable> release = limits.open(
-                    order, StepProtocol.isOfStep(order.getStart()) ? entry.cores(order.getAllocationId()) : 0);
+            Optional<Runnable> release = limits.open(order, () -> entry.cores(order.getAllocationId()));
             if (release.isEmpty()) {
                 session.refuse((order.getStart().getPort() != 0
                                 ? "forwarded connections to tasks of this node: " + AgentLimits.FORWARDS_PER_NODE_MAX

@@ -36,7 +36,7 @@ public interface AgentLimits {
     /** Commands that one agent runs within tasks at one time. */
     int EXECS_PER_NODE_MAX = 16;
 
-    /** The steps of a task may have as many commands of their own, and so many more for each of its cores. */
+    /** The steps of a task may have as many commands of each kind, and so many more for each of its cores. */
     int STEP_EXECS_PER_CORE_MAX = 2;
 
     /** Images that the steps of one task get from the agent. */

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.AuditRecord;
+import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.Identity;
@@ -87,15 +88,27 @@ public final class CallAudit {
         }
         recorded = true;
         if (!recordedElsewhere || caller.getRole() == Role.ROLE_AGENT) {
-            log.add(
-                    caller.getPrincipal().isEmpty() ? Category.UNAUTHENTICATED : Category.REFUSED,
-                    describe().setError(code).setReason(printable(error.getMessage())));
+            log.add(categoryOf(error), describe().setError(code).setReason(printable(error.getMessage())));
         }
+    }
+
+    /** While the leader changes, the Execs of all steps are told to try again before their tokens can be verified. */
+    private Category categoryOf(ErrorDetail refusal) {
+        boolean anonymous = caller.getPrincipal().isEmpty();
+        if (refusal.getRetryable() && (isExecOfJob() || (anonymous && permission == Permission.EXEC))) {
+            return Category.STEPS;
+        }
+        return anonymous ? Category.UNAUTHENTICATED : Category.REFUSED;
+    }
+
+    private boolean isExecOfJob() {
+        return permission == Permission.EXEC && caller.getMethod() == AuthMethod.AUTH_METHOD_JOB;
     }
 
     private synchronized void allowed(ErrorCode result) {
         if (!recorded && !recordedElsewhere) {
             Category.of(permission, caller.getRole())
+                    .map(category -> isExecOfJob() ? Category.STEPS : category)
                     .ifPresent(category ->
                             log.add(category, describe().setAllowed(true).setError(result)));
         }

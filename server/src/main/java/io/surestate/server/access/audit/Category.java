@@ -10,7 +10,9 @@ enum Category {
     REFUSED(10),
     AGENTS(5),
     ADMINISTRATION(10),
-    WORKLOAD(70);
+    /** Jobs make these Execs with their own tokens, one for each node of a step. */
+    STEPS(5),
+    WORKLOAD(65);
 
     final int percent;
 

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.server.access.audit.AuditLog;
@@ -46,6 +47,7 @@ public final class AccessControl implements ServerInterceptor {
     /** Apart from the others, since a client opens these streams by itself, and must not lose a watch to one. */
     private final PrincipalLimits commandStreams;
 
+    private final JobExecLimits jobExecs;
     private final AuditLog auditLog;
     private final Executor executor;
     private final boolean anonymousHealthChecks;
@@ -74,6 +76,7 @@ public final class AccessControl implements ServerInterceptor {
         this.limits = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
         this.commandStreams =
                 new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
+        this.jobExecs = new JobExecLimits(state);
         this.auditLog = auditLog;
         this.executor = executor;
         this.anonymousHealthChecks = config.anonymousHealthChecks();
@@ -157,6 +160,13 @@ public final class AccessControl implements ServerInterceptor {
             throw refused;
         });
         Authorizer.requireRole(caller, permission, action);
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB && action.equals("Exec")) {
+            return jobExecs.admit(caller.getCredentialId());
+        }
+        if (action.equals("AttachExec")) {
+            // This is the agent's side of an Exec that has been admitted already.
+            return () -> {};
+        }
         return (stream && permission == Permission.OWN_REQUESTS ? commandStreams : limits).admit(caller, stream);
     }
 

@@ -4,16 +4,22 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.node.relay.ExecRelay;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
 
-/** Validates exec requests and resolves their target task. Pure. */
+/** Validates exec requests and resolves their target task. */
 final class ExecAdmission {
     private static final int PORT_MAX = 65_535;
 
@@ -49,6 +55,35 @@ final class ExecAdmission {
         Problems.length("terminal.type", start.getTerminal().getType(), ApiLimits.LABEL_CHARS_MAX);
         Problems.range("terminal.rows", start.getTerminal().getRows(), 0, AgentLimits.TERMINAL_SIDE_MAX);
         Problems.range("terminal.columns", start.getTerminal().getColumns(), 0, AgentLimits.TERMINAL_SIDE_MAX);
+    }
+
+    /** Finds the allocation in which the command is to run, or refuses as {@link #task} does. */
+    static ExecRelay.Destination destination(StateView view, Job job, ExecStart start) {
+        ClusterState state = view.state();
+        JobLookup.Found found = state.job(job.getUid())
+                .map(entry -> new JobLookup.Found(job, candidates(state, entry, start), true))
+                .orElseGet(() -> new JobLookup.Found(job, JobLookup.lastTasks(view, job), false));
+        Task task = task(found, start);
+        int cores = state.allocation(task.getNode(), task.getAllocationId())
+                .map(allocation -> allocation.getClaim().getCoresCount())
+                .orElse(0);
+        return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId(), cores);
+    }
+
+    /** A step makes an Exec for each of its nodes, so a named task is looked up, and only one without an allocation is searched for. */
+    private static List<Task> candidates(ClusterState state, JobEntry job, ExecStart start) {
+        if (!start.getGroup().isEmpty()) {
+            return job.task(start.getGroup(), start.getIndex()).stream().toList();
+        }
+        List<Task> onNode = state.node(start.getNode()).stream()
+                .flatMap(node -> node.allocations().stream())
+                .map(Allocation::getTask)
+                .filter(task -> task.getJobUid().equals(job.job().getUid()))
+                .flatMapToInt(task -> job.position(task.getGroup(), task.getIndex()).stream())
+                .sorted()
+                .mapToObj(job.tasks()::get)
+                .toList();
+        return onNode.isEmpty() ? job.tasks() : onNode;
     }
 
     /** A running task. Refuses if there is none, retryably if one is about to start. */

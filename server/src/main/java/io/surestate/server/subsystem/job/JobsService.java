@@ -450,11 +450,10 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 return CompletableFuture.completedFuture(new ExecRelay.Destination.Elsewhere(leader.leaderChannel()));
             }
             return reads.linearizable().thenApply(Callers.bound(view -> {
-                JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
-                Authorizer.requireExec(found.job());
-                RemoteJobs.requireLocal(found.job());
-                Task task = ExecAdmission.task(found, start);
-                return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());
+                Job job = scope.require(view, start.getJob());
+                Authorizer.requireExec(job);
+                RemoteJobs.requireLocal(job);
+                return ExecAdmission.destination(view, job, start);
             }));
         });
     }

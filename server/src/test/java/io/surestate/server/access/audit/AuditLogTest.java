@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.AuditRecord;
+import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.CancelJobRequest;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.ListAuditRecordsRequest;
 import io.surestate.server.api.Permission;
+import io.surestate.server.error.Refused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +40,27 @@ class AuditLogTest {
                 .setPrincipal(principal)
                 .setLimit(2)
                 .build());
+    }
+
+    @Test
+    void theExecsOfStepsDisplaceNoOtherRecord() {
+        AuditLog log = open();
+        log.add(Category.WORKLOAD, by("alice", "job"));
+        log.add(Category.UNAUTHENTICATED, by("alice", "refusal"));
+        Identity job = Identity.newBuilder()
+                .setPrincipal("bob")
+                .setMethod(AuthMethod.AUTH_METHOD_JOB)
+                .build();
+        for (int i = 1; i < AuditLog.QUEUED_MAX / 2; i++) {
+            new CallAudit(log, Permission.EXEC, "Exec", "10.0.0.1")
+                    .failed(Refused.of(ErrorCode.ERROR_CODE_NOT_LEADER, "").detail());
+            CallAudit call = new CallAudit(log, Permission.EXEC, "Exec", "a long source ".repeat(10));
+            call.identified(job, false);
+            call.streamOpened();
+        }
+
+        assertThat(search(log, "alice")).hasSize(2);
+        assertThat(search(log, "bob")).isNotEmpty();
     }
 
     @Test

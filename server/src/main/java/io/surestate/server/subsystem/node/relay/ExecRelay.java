@@ -8,6 +8,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.surestate.api.StepExec;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecOrder;
 import io.surestate.api.v1.ExecOutput;
@@ -34,11 +35,13 @@ import org.jspecify.annotations.Nullable;
 /** Relays an exec session between a client and the task's agent, or forwards it to the leader. Thread-safe. */
 public final class ExecRelay {
     private static final int CALLERS_MAX = 1_000;
+    private static final long ATTACH_SECONDS_MAX = 15;
 
     private final Orders orders;
     private final String self;
     private final AtomicLong ids = new AtomicLong();
     private final RelayedStreams<Caller> callers = new RelayedStreams<>("commands", CALLERS_MAX);
+    private final StepStreams<Caller> steps = new StepStreams<>();
 
     public ExecRelay(AgentHub hub, String self) {
         this(
@@ -66,7 +69,7 @@ public final class ExecRelay {
         record Elsewhere(Channel leader) implements Destination {}
 
         /** Run in this task's allocation. */
-        record OnNode(String node, String allocationId) implements Destination {}
+        record OnNode(String node, String allocationId, int cores) implements Destination {}
     }
 
     /**
@@ -90,6 +93,9 @@ public final class ExecRelay {
         private final Function<ExecStart, CompletableFuture<Destination>> route;
         private final String id = self + "-" + ids.incrementAndGet();
         private final String principal = RelayedStreams.principalOf(Callers.current());
+        /** This completes once the agent has attached or the call is over. */
+        private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
+
         private volatile @Nullable FlowControlledRelay<ExecRequest> onward;
         private volatile @Nullable FlowControlledRelay<ExecResponse> back;
         private volatile String node = "";
@@ -157,7 +163,18 @@ public final class ExecRelay {
                 return;
             }
             node = allocation.node();
-            callers.add(id, this, principal, node, RelayedStreams.Kind.of(start));
+            StepExec.of(start)
+                    .ifPresentOrElse(
+                            kind -> steps.add(id, this, allocation, kind),
+                            () -> callers.add(id, this, principal, node, RelayedStreams.Kind.of(start)));
+            if (StepExec.isRepeatable(start)) {
+                // An order is lost if the agent's session ends while it is on its way.
+                settled.orTimeout(ATTACH_SECONDS_MAX, TimeUnit.SECONDS).whenComplete((done, late) -> {
+                    if (late != null) {
+                        refuse(late);
+                    }
+                });
+            }
             ServerMessage order = ServerMessage.newBuilder()
                     .setExec(ExecOrder.newBuilder()
                             .setStreamId(id)
@@ -217,6 +234,7 @@ public final class ExecRelay {
 
         /** The agent is there: whatever the caller sends from here on is for it. */
         synchronized void attach(ServerCallStreamObserver<ExecRequest> agent) {
+            settled.complete(true);
             FlowControlledRelay<ExecRequest> relay = join(agent::request, agent);
             if (over) {
                 relay.fail(Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, "stream: the caller is gone")
@@ -264,6 +282,8 @@ public final class ExecRelay {
         /** Stops the answers, and returns whether the caller's stream was still open. */
         private synchronized boolean end() {
             callers.remove(id);
+            steps.remove(id);
+            settled.complete(true);
             FlowControlledRelay<ExecResponse> answers = back;
             if (answers != null) {
                 answers.end();
@@ -331,7 +351,8 @@ public final class ExecRelay {
             }
             Caller joined = caller;
             if (joined == null) {
-                joined = callers.get(message.getStreamId());
+                Caller ofStep = steps.get(message.getStreamId());
+                joined = ofStep != null ? ofStep : callers.get(message.getStreamId());
                 if (joined == null || Authorizer.nodeRefusal(joined.node).isPresent()) {
                     refused = true;
                     toAgent.onError(Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, "stream: nobody waits for it any more")

@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.node.relay;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecStart;
@@ -18,8 +17,6 @@ final class RelayedStreams<T> {
     /** An agent has a limit for each kind. The refusals have the codes and words of the agent's own. */
     enum Kind {
         COMMAND("commands in tasks of this node", AgentLimits.EXECS_PER_NODE_MAX, ErrorCode.ERROR_CODE_ILLEGAL_STATE),
-        /** Only the agent limits these, for each task. */
-        STEP("commands of steps on this node", Integer.MAX_VALUE / 2, ErrorCode.ERROR_CODE_ILLEGAL_STATE),
         FORWARD(
                 "forwarded connections to tasks of this node",
                 AgentLimits.FORWARDS_PER_NODE_MAX,
@@ -38,10 +35,7 @@ final class RelayedStreams<T> {
         }
 
         static Kind of(ExecStart start) {
-            if (start.getPort() != 0) {
-                return FORWARD;
-            }
-            return StepProtocol.isOfStep(start) ? STEP : COMMAND;
+            return start.getPort() != 0 ? FORWARD : COMMAND;
         }
     }
 

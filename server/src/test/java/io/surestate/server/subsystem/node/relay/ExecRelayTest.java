@@ -24,7 +24,7 @@ class ExecRelayTest {
     private final Recorded<ExecRequest> toAgent = new Recorded<>();
     private final ExecRelay relay = new ExecRelay((node, order, undelivered) -> {}, "s");
     private final StreamObserver<ExecRequest> caller = relay.open(
-            toCaller, start -> CompletableFuture.completedFuture(new ExecRelay.Destination.OnNode("n", "a")));
+            toCaller, start -> CompletableFuture.completedFuture(new ExecRelay.Destination.OnNode("n", "a", 1)));
     private final StreamObserver<ExecOutput> agent = relay.receive(toAgent);
     private final ExecOutput.Builder output = ExecOutput.newBuilder().setStreamId("s-1");
 
@@ -38,6 +38,45 @@ class ExecRelayTest {
                 .setStart(ExecStart.getDefaultInstance())
                 .build());
         agent.onNext(output.build());
+    }
+
+    /** Returns how many of so many Execs the relay admits in a task of two cores. */
+    private int admitted(int count, String node, String... command) {
+        int admitted = 0;
+        for (int i = 0; i < count; i++) {
+            Recorded<ExecResponse> answers = new Recorded<>();
+            relay.open(
+                            answers,
+                            start -> CompletableFuture.completedFuture(
+                                    new ExecRelay.Destination.OnNode(node, "on-" + node, 2)))
+                    .onNext(ExecRequest.newBuilder()
+                            .setStart(ExecStart.newBuilder().addAllCommand(List.of(command)))
+                            .build());
+            admitted += answers.calls.isEmpty() ? 1 : 0;
+        }
+        return admitted;
+    }
+
+    @Test
+    void stepsAndDaemonsOfMpirunOnManyNodesTakeNothingFromOtherCommands() {
+        for (int node = 0; node < 1_200; node++) {
+            assertThat(admitted(1, "n" + node, "surestate-step", "attach")).isOne();
+            assertThat(admitted(1, "n" + node, "sh", "-c", "orted", "surestate-mpi-launch"))
+                    .isOne();
+        }
+
+        assertThat(admitted(30, "n0", "sh")).isEqualTo(16);
+    }
+
+    @Test
+    void theCoresOfATaskBoundEachKindOfExecApart() {
+        for (String mode : List.of("attach", "feed", "reap", "stop")) {
+            assertThat(admitted(30, "n", "surestate-step", mode)).as(mode).isEqualTo(20);
+        }
+
+        agent.onNext(output.setStreamId("s-2").build());
+        agent.onCompleted();
+        assertThat(admitted(30, "n", "surestate-step", "attach")).isOne();
     }
 
     @Test

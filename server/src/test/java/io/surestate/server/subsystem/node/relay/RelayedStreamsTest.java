@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.node.relay;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.v1.ExecStart;
 import io.surestate.server.error.Refused;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -31,18 +30,6 @@ class RelayedStreamsTest {
         open("loop", "n1", kind, 1);
         open("ada", "n1", kind, 1);
         assertThatThrownBy(() -> open("loop", "n1", kind, 1)).isInstanceOf(Refused.class);
-    }
-
-    @Test
-    void theStepsOfAFarmTakeNoneOfTheCommandsOfTheirNode() {
-        ExecStart step = ExecStart.newBuilder().addCommand("surestate-step").build();
-        ExecStart shell = ExecStart.newBuilder().addCommand("sh").build();
-
-        open("farm", "n1", RelayedStreams.Kind.of(step), 64);
-        open("farm", "n1", RelayedStreams.Kind.of(shell), 16);
-
-        assertThatThrownBy(() -> open("farm", "n1", RelayedStreams.Kind.of(shell), 1))
-                .hasMessageContaining(": 16 (");
     }
 
     @Test
