@@ -23,6 +23,7 @@ public final class ClusterClient implements AutoCloseable {
     private static final int UNAVAILABLE_ROUNDS_PER_DOUBLING = 3;
 
     private final Endpoints endpoints;
+    private final ExecPacing execs;
     private final Channels channels;
     private final Optional<SharedCalls> shared;
     private final LeaderRouting routing;
@@ -75,6 +76,7 @@ public final class ClusterClient implements AutoCloseable {
         this.shared = shared;
         this.routing = new LeaderRouting(endpoints, channels);
         this.hedging = new Hedging(endpoints, clock);
+        this.execs = new ExecPacing(clock, random);
         this.clock = clock;
         this.random = random;
         this.requestIds = new RequestIds(random);
@@ -129,7 +131,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Runs a command inside a task, trying each server until it starts or {@code openTimeout} expires. */
     public ExecCall exec(ExecStart start, Duration openTimeout) {
-        return new ExecCall(this, start, new Retries(this, openTimeout));
+        return execs.counting(() -> new ExecCall(this, start, new Retries(this, openTimeout), execs));
     }
 
     /** The endpoint selector, for callers that manage their own streams and report failures to it. */

@@ -26,32 +26,47 @@ public final class ExecCall implements AutoCloseable {
     private volatile Stream stream;
 
     /** Asks servers until one has the command started. @throws SurestateException if it is refused, or none has after that time */
-    ExecCall(ClusterClient client, ExecStart start, Retries retries) {
+    ExecCall(ClusterClient client, ExecStart start, Retries retries, ExecPacing pacing) {
         this.client = client;
         this.start = start;
-        this.stream = open();
+        this.stream = pacing.inTurn(() -> open(retries));
         Optional<Failure> before = Optional.empty();
         while (true) {
             Optional<Failure> failure = stream.awaitStart(retries.millisLeft());
             if (failure.isEmpty()) {
+                pacing.started(stream.endpoint);
                 return;
             }
             ErrorDetail why = failure.get().detail();
-            if (!why.getRetryable() || !retries.again(stream.endpoint, why)) {
+            if (!why.getRetryable() || !backOff(failure.get(), retries, pacing)) {
                 // The earlier error is more useful than the timeout.
                 boolean late = why.getCode() == ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED;
                 throw (late ? before.orElse(failure.get()) : failure.get()).exception();
             }
             before = failure;
-            stream = open();
+            stream = pacing.inTurn(() -> open(retries));
         }
     }
 
-    private Stream open() {
+    /** Returns whether there is a next attempt. */
+    private boolean backOff(Failure failure, Retries retries, ExecPacing pacing) {
+        ErrorDetail why = failure.detail();
+        if (why.getCode() == ErrorCode.ERROR_CODE_NOT_LEADER && retries.isFirstAttempt()) {
+            return retries.again(stream.endpoint, why);
+        }
+        boolean stays = why.getCode() != ErrorCode.ERROR_CODE_NOT_LEADER
+                && ErrorDetails.attached(failure.cause()).isPresent()
+                && pacing.isServing(stream.endpoint);
+        return (stays ? retries.againThere(why) : retries.again(stream.endpoint, why))
+                && retries.waited(pacing.spreadMillis());
+    }
+
+    private Stream open(Retries retries) {
         Stream opened = new Stream(client.endpoints().current());
         ClientCalls.asyncBidiStreamingCall(
                 client.channel(opened.endpoint).newCall(JobsGrpc.getExecMethod(), CallOptions.DEFAULT), opened);
         opened.send(ExecRequest.newBuilder().setStart(start).build());
+        opened.awaitAnswer(Math.min(retries.millisLeft(), ExecPacing.TURN_MILLIS_MAX));
         return opened;
     }
 
@@ -111,25 +126,34 @@ public final class ExecCall implements AutoCloseable {
             notifyAll();
         }
 
-        /** Takes the first answer. Empty = it has started. */
-        synchronized Optional<Failure> awaitStart(long millis) {
+        /** Returns whether the stream has answered or failed within this time. An interrupt ends the wait, and stays marked. */
+        synchronized boolean awaitAnswer(long millis) {
             long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
             try {
                 while (answers.isEmpty() && failure.isEmpty()) {
                     long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
                     if (left <= 0) {
-                        cancel();
-                        return Optional.of(
-                                Failure.local(
-                                        ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
-                                        "exec: server " + endpoint
-                                                + " did not have it started in time (expected: a node whose agent answers; or more time)"));
+                        return false;
                     }
                     wait(left);
                 }
+                return true;
             } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+
+        /** Takes the first answer. Empty = it has started. */
+        synchronized Optional<Failure> awaitStart(long millis) {
+            if (!awaitAnswer(millis)) {
                 cancel();
-                return Optional.of(interrupted());
+                String late = "exec: server " + endpoint
+                        + " did not have it started in time (expected: a node whose agent answers; or more time)";
+                return Optional.of(
+                        Thread.currentThread().isInterrupted()
+                                ? interrupted()
+                                : Failure.local(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, late));
             }
             if (answers.isEmpty()) {
                 return failure;

@@ -26,6 +26,10 @@ final class Retries {
                 client.clock().nanos() + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TIMEOUT_NANOS_MAX);
     }
 
+    boolean isFirstAttempt() {
+        return attempts == 0;
+    }
+
     long millisLeft() {
         return Math.max(0, (deadlineNanos - client.clock().nanos()) / NANOS_PER_MILLI);
     }
@@ -50,6 +54,11 @@ final class Retries {
         return waited(client.backoffMillis(attempts, detail));
     }
 
+    /** Backs off as {@link #again} does, but stays with the server. */
+    boolean againThere(ErrorDetail detail) {
+        return ++attempts < ClientLimits.CALL_ATTEMPTS_MAX && waited(client.backoffMillis(attempts, detail));
+    }
+
     /** Waiting does not repair certificates: gives up at the first repeated failure once every server has failed. */
     private boolean noHandshakeSucceeds(Endpoint endpoint, ErrorDetail detail) {
         return detail.getCode() == ErrorCode.ERROR_CODE_UNAUTHENTICATED
@@ -57,7 +66,8 @@ final class Retries {
                 && failedHandshakes.containsAll(client.endpoints().listed());
     }
 
-    private boolean waited(long millis) {
+    /** Sleeps, unless the call would be over by then, and returns whether it did. */
+    boolean waited(long millis) {
         if (millis >= millisLeft()) {
             return false;
         }
