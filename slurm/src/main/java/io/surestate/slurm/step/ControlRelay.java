@@ -7,11 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Follows the requests to a step on the node of srun, and repeats each on the step's other nodes. */
 final class ControlRelay implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int THREADS_MAX = 128;
 
     private final CliContext context;
     private final Path file;
@@ -56,10 +59,16 @@ final class ControlRelay implements AutoCloseable {
     }
 
     private void repeat(String request) {
+        Queue<RemoteTasks> left = new ConcurrentLinkedQueue<>(nodes);
+        Runnable send = () -> {
+            for (RemoteTasks node = left.poll(); node != null; node = left.poll()) {
+                node.control(request);
+            }
+        };
         CompletableFuture.allOf(nodes.stream()
-                        .map(node -> CompletableFuture.runAsync(
-                                () -> node.control(request),
-                                work -> context.threads().newThread(work).start()))
+                        .limit(THREADS_MAX)
+                        .map(any -> CompletableFuture.runAsync(
+                                send, work -> context.threads().newThread(work).start()))
                         .toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> true)
                 .join();

@@ -13,7 +13,6 @@ import io.surestate.command.connect.Session;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,8 +25,7 @@ import java.util.stream.Stream;
  * stream broke is sent again and still arrives once. Immutable.
  */
 public final class InputFeed {
-    private static final int FAILURES_MAX = 10;
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final int FAILURES_MAX = 14;
     private static final Set<ErrorCode> PERMANENT = Set.of(
             ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
             ErrorCode.ERROR_CODE_NOT_FOUND,
@@ -71,7 +69,7 @@ public final class InputFeed {
                     .addAllCommand(arguments)
                     .build();
             int failures = 0;
-            while (true) {
+            for (int attempt = 1; ; attempt++) {
                 try {
                     int code = exec(session, start, chunk);
                     // It also fails in a task that is ending, of which the servers learn a moment later.
@@ -89,7 +87,7 @@ public final class InputFeed {
                         throw broken;
                     }
                 }
-                context.pause().sleep(RETRY_INTERVAL);
+                RemoteTasks.backOff(context, attempt);
             }
         });
     }

@@ -4,53 +4,40 @@ import com.google.common.collect.Comparators;
 import io.surestate.api.StepProtocol;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Joins the PMI servers of a step's nodes (the agent's {@code Step::Pmi}): at each barrier, every node gets the new keys of
  * all. It also relays the lines of {@code Step::OpenMpi}. Nodes connect directly, as their ranks do, and only once a rank
  * uses MPI. They prove themselves with a secret of the step. Thread-safe.
  */
-final class PmiExchange implements AutoCloseable {
-    private static final int GREETING_MILLIS = 10_000;
+final class PmiExchange implements AutoCloseable, PmiPort.Listener {
     private static final int SECRET_BYTES = 16;
-    private static final int NODE_DIGITS = 6;
 
     private final CliContext context;
     private final List<Slots.Share> shares;
     private final List<String> openMpi;
     private final String mapping;
-    private final String secret;
-    private final Optional<ServerSocket> listener;
-    private final Map<Integer, Socket> nodes = new HashMap<>();
+    private final int ranks;
+    private final Optional<PmiPort> port;
     private final Set<Integer> waiting = new HashSet<>();
-    /** This holds the exit codes by node. */
-    private final Map<Integer, Integer> ended = new HashMap<>();
-
-    /** This maps each node to the lines that wait for it to connect. */
-    private final Map<Integer, String> undelivered = new HashMap<>();
-
     private final StringBuilder keys = new StringBuilder();
     private final CompletableFuture<Integer> aborted = new CompletableFuture<>();
+    private boolean used;
+
+    /** This is the first node whose tasks have failed, or else the first whose tasks have ended. */
+    private Optional<End> ended = Optional.empty();
+
+    private record End(int node, int code) {}
 
     /**
      * Prepares the exchange. A step of one node needs no port.
@@ -64,13 +51,14 @@ final class PmiExchange implements AutoCloseable {
         this.mapping = mapping(shares);
         byte[] random = new byte[SECRET_BYTES];
         context.random().nextBytes(random);
-        this.secret = HexFormat.of().formatHex(random);
-        this.listener = shares.size() > 1 ? Optional.of(new ServerSocket(0, shares.size())) : Optional.empty();
+        this.ranks = shares.stream().mapToInt(Slots.Share::tasks).sum();
+        this.port = shares.size() > 1
+                ? Optional.of(new PmiPort(shares.size(), HexFormat.of().formatHex(random)))
+                : Optional.empty();
     }
 
     void start() {
-        listener.ifPresent(
-                socket -> context.threads().newThread(() -> accept(socket)).start());
+        port.ifPresent(open -> context.threads().newThread(() -> serve(open)).start());
     }
 
     /**
@@ -80,8 +68,7 @@ final class PmiExchange implements AutoCloseable {
      * @param address is that of this node
      */
     List<String> fields(int node, int application, String address) {
-        List<String> fields = new ArrayList<>(List.of(
-                "pmi-size " + shares.stream().mapToInt(Slots.Share::tasks).sum(), "pmi-application " + application));
+        List<String> fields = new ArrayList<>(List.of("pmi-size " + ranks, "pmi-application " + application));
         if (!openMpi.isEmpty()) {
             fields.addAll(openMpi);
             fields.add("mpirun-node " + node);
@@ -94,8 +81,7 @@ final class PmiExchange implements AutoCloseable {
         Optional.of(mapping)
                 .filter(mapping -> mapping.length() < StepProtocol.PMI_VALUE_BYTES_MAX)
                 .ifPresent(mapping -> fields.add("pmi-mapping " + mapping));
-        listener.ifPresent(socket -> fields.add(
-                String.format(Locale.ROOT, "pmi-exchange %s %d %s%06d", address, socket.getLocalPort(), secret, node)));
+        port.ifPresent(open -> fields.add("pmi-exchange " + address + " " + open.number() + " " + open.greeting(node)));
         return fields;
     }
 
@@ -133,58 +119,30 @@ final class PmiExchange implements AutoCloseable {
         return aborted;
     }
 
-    private void accept(ServerSocket socket) {
+    private void serve(PmiPort open) {
         try {
-            while (true) {
-                admit(socket.accept());
-            }
+            open.serve(this);
         } catch (IOException failed) {
-            if (!socket.isClosed()) {
-                abort(ExitCode.REFUSED, "the port for PMI failed: " + failed.getMessage());
-            }
+            abort(
+                    ExitCode.REFUSED,
+                    "the port for PMI failed: " + failed.getMessage() + " (it needs an open file for each of "
+                            + shares.size() + " nodes)");
         }
     }
 
-    private void admit(Socket socket) throws IOException {
-        try {
-            socket.setSoTimeout(GREETING_MILLIS);
-            byte[] given = socket.getInputStream().readNBytes(secret.length());
-            if (MessageDigest.isEqual(given, secret.getBytes(StandardCharsets.US_ASCII))) {
-                int node = Integer.parseInt(
-                        new String(socket.getInputStream().readNBytes(NODE_DIGITS), StandardCharsets.US_ASCII));
-                socket.setSoTimeout(0);
-                socket.setTcpNoDelay(true);
-                joined(node, socket);
-                context.threads().newThread(() -> listen(node, socket)).start();
-                return;
-            }
-        } catch (IOException | NumberFormatException stranger) {
-            // It is closed below.
-        }
-        socket.close();
+    @Override
+    public synchronized void joined() {
+        used = true;
+        checkForMissingNodes();
     }
 
-    private void listen(int node, Socket socket) {
-        try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1))) {
-            for (String line = in.readLine(); line != null; line = in.readLine()) {
-                hear(node, line);
-            }
-        } catch (IOException broken) {
-            // The node's exit code tells what became of its tasks.
-        }
-    }
-
-    private synchronized void joined(int node, Socket socket) {
-        nodes.put(node, socket);
-        Optional.ofNullable(undelivered.remove(node)).ifPresent(lines -> send(node, lines));
-    }
-
-    private synchronized void hear(int node, String line) {
+    @Override
+    public synchronized void received(int node, String line) {
         if (line.startsWith("put ")) {
             keys.append(line).append('\n');
         } else if (line.matches("(?s)daemon [0-9]{1,6} .*")) {
-            send(Integer.parseInt(line.split(" ", 3)[1]), line + "\n");
+            int to = Integer.parseInt(line.split(" ", 3)[1]);
+            port.filter(open -> to < shares.size()).ifPresent(open -> open.send(to, line + "\n"));
         } else if (line.startsWith("mpirun ")) {
             sendToAll(line + "\n");
         } else if (line.matches("abort [0-9]{1,3}")) {
@@ -199,18 +157,17 @@ final class PmiExchange implements AutoCloseable {
 
     /** Records that all tasks of this node have ended. */
     synchronized void ended(int node, int code) {
-        ended.put(node, code);
+        if (ended.isEmpty() || (code != 0 && ended.get().code() == 0)) {
+            ended = Optional.of(new End(node, code));
+        }
         checkForMissingNodes();
     }
 
     private void checkForMissingNodes() {
-        ended.forEach((node, code) -> {
-            if (!waiting.isEmpty() || (code != 0 && !nodes.isEmpty())) {
-                abort(
-                        Math.max(1, code),
-                        shares.get(node).host().name() + ": its tasks have ended, and others need them for MPI");
-            }
-        });
+        ended.filter(end -> !waiting.isEmpty() || (end.code() != 0 && used))
+                .ifPresent(end -> abort(
+                        Math.max(1, end.code()),
+                        shares.get(end.node()).host().name() + ": its tasks have ended, and others need them for MPI"));
     }
 
     /**
@@ -228,29 +185,13 @@ final class PmiExchange implements AutoCloseable {
     }
 
     private void sendToAll(String lines) {
-        IntStream.range(0, shares.size()).forEach(node -> send(node, lines));
-    }
-
-    private void send(int node, String lines) {
-        Socket socket = nodes.get(node);
-        if (socket == null) {
-            undelivered.merge(node, lines, String::concat);
-            return;
-        }
-        try {
-            socket.getOutputStream().write(lines.getBytes(StandardCharsets.ISO_8859_1));
-        } catch (IOException gone) {
-            // The node's exit code tells what became of its tasks.
-        }
+        port.ifPresent(open -> open.sendToAll(lines));
     }
 
     @Override
-    public synchronized void close() throws IOException {
-        if (listener.isPresent()) {
-            listener.get().close();
-        }
-        for (Socket socket : nodes.values()) {
-            socket.close();
+    public void close() throws IOException {
+        if (port.isPresent()) {
+            port.get().close();
         }
     }
 }

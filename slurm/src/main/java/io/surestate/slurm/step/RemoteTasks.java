@@ -2,27 +2,31 @@ package io.surestate.slurm.step;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
-import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.StepContainer;
 import io.surestate.client.ExecCall;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
-import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.exec.RemoteCommand;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /** Runs a step's tasks on another node through Exec, and attaches again when the stream breaks. Thread-safe. */
 final class RemoteTasks {
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
-    private static final int SILENT_RETRIES = 5;
+    private static final long RETRY_MILLIS_MIN = 50;
+    private static final int RETRY_DOUBLINGS_MAX = 5;
+    private static final int SILENT_RETRIES = 8;
+    private static final ByteString ACKNOWLEDGEMENT = ByteString.copyFromUtf8("\n");
+
+    /** gRPC buffers one more message when a stream is almost full, and a step has a stream for each node. */
+    private static final int MESSAGE_BYTES = 16 << 10;
+
     private static final Set<ErrorCode> PERMANENT =
             Set.of(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, ErrorCode.ERROR_CODE_NOT_FOUND);
     private final CliContext context;
@@ -30,6 +34,7 @@ final class RemoteTasks {
     private final ExecStart target;
     private final String node;
     private final String step;
+    private final int nodesOfJob;
     private volatile boolean stopped;
 
     RemoteTasks(CliContext context, Session session, JobAllocation job, JobAllocation.Host host, String step) {
@@ -37,6 +42,7 @@ final class RemoteTasks {
         this.context = context;
         this.session = session;
         this.step = step;
+        this.nodesOfJob = job.hosts().size();
         this.target = job.taskOn(host).toBuilder()
                 .addCommand(StepProtocol.STEP_PROGRAM)
                 .build();
@@ -44,11 +50,23 @@ final class RemoteTasks {
 
     /** Waits for as long as the job lives: giving up would fail a job whose tasks still run. */
     int run(ByteString plan, ByteString input) {
-        ExecStart start = target.toBuilder()
-                .setInput(true)
-                .addAllCommand(List.of("attach", step, Integer.toString(plan.size()), Integer.toString(input.size())))
-                .build();
-        return callUntilAnswered(start, plan.concat(input), context.out());
+        RemoteOutput output = new RemoteOutput(context.out(), context.err(), nodesOfJob);
+        try {
+            return callUntilAnswered(() -> {
+                ByteString fields = output.field().concat(plan);
+                ExecStart start = target.toBuilder()
+                        .setInput(true)
+                        .addAllCommand(List.of(
+                                "attach", step, Integer.toString(fields.size()), Integer.toString(input.size())))
+                        .build();
+                try (ExecCall call = session.exec(start)) {
+                    send(call, fields.concat(input));
+                    return output.copy(call::next, () -> call.input(ACKNOWLEDGEMENT));
+                }
+            });
+        } finally {
+            output.finish();
+        }
     }
 
     /** Returns the exit code of {@code surestate-container}, which gets this image from the agent. */
@@ -59,7 +77,11 @@ final class RemoteTasks {
                 .addAllCommand(request)
                 .setContainer(StepContainer.newBuilder().setImage(image))
                 .build();
-        return callUntilAnswered(start, ByteString.EMPTY, out);
+        return callUntilAnswered(() -> {
+            try (ExecCall call = session.exec(start)) {
+                return copyOutput(call, out);
+            }
+        });
     }
 
     String name() {
@@ -70,13 +92,12 @@ final class RemoteTasks {
         return stopped;
     }
 
-    private int callUntilAnswered(ExecStart start, ByteString input, PrintStream out) {
+    private int callUntilAnswered(IntSupplier call) {
         int failures = 0;
         int previous = 0;
         while (true) {
-            try (ExecCall call = session.exec(start)) {
-                send(call, input);
-                int code = copyOutput(call, out);
+            try {
+                int code = call.getAsInt();
                 // The signal may have hit only the attached process; the tasks' own code repeats.
                 if (code <= StepProtocol.SIGNAL_BASE || code == previous) {
                     return code;
@@ -94,9 +115,15 @@ final class RemoteTasks {
                             .println("srun: waiting for " + node + ": "
                                     + broken.detail().getMessage());
                 }
-                context.pause().sleep(RETRY_INTERVAL);
+                backOff(context, failures);
             }
         }
+    }
+
+    /** Waits after so many failures, for a random time, since the streams of all nodes break together. */
+    static void backOff(CliContext context, int failures) {
+        long millis = RETRY_MILLIS_MIN << Math.min(failures - 1, RETRY_DOUBLINGS_MAX);
+        context.pause().sleep(Duration.ofMillis(context.random().nextLong(millis / 2, millis)));
     }
 
     /** Runs the plan's one task on a terminal. It ends with the stream. */
@@ -153,22 +180,12 @@ final class RemoteTasks {
     }
 
     static void send(ExecCall call, ByteString data) {
-        for (int at = 0; at < data.size(); at += AgentLimits.EXEC_CHUNK_BYTES_MAX) {
-            call.input(data.substring(at, Math.min(data.size(), at + AgentLimits.EXEC_CHUNK_BYTES_MAX)));
+        for (int at = 0; at < data.size(); at += MESSAGE_BYTES) {
+            call.input(data.substring(at, Math.min(data.size(), at + MESSAGE_BYTES)));
         }
     }
 
     private int copyOutput(ExecCall call, PrintStream out) {
-        while (true) {
-            ExecResponse response = call.next();
-            if (response.hasEnd()) {
-                return response.getEnd().getExitCode();
-            }
-            PrintStream to = response.hasError() ? context.err() : out;
-            to.writeBytes(response.getOutput().concat(response.getError()).toByteArray());
-            if (to.checkError()) {
-                throw new OutputClosedException();
-            }
-        }
+        return new RemoteOutput(out, context.err(), nodesOfJob).copy(call::next, () -> {});
     }
 }
