@@ -54,6 +54,7 @@ my %NUMBERS = (
     setns         => [ 308, 268 ],
     prctl         => [ 157, 167 ],
     seccomp       => [ 317, 277 ],
+    setsid        => [ 112, 157 ],
     setgroups     => [ 116, 159 ],
     setresuid     => [ 117, 147 ],
     setresgid     => [ 119, 149 ],

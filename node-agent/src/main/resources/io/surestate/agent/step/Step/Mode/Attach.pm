@@ -3,62 +3,59 @@
 package Step::Mode::Attach;
 use strict;
 use warnings;
-use Fcntl qw(LOCK_EX LOCK_NB LOCK_SH O_RDWR);
-use IO::Handle;
-use IO::Select;
-use POSIX ();
+use Fcntl qw(LOCK_EX LOCK_NB LOCK_SH LOCK_UN O_CREAT O_RDWR S_IFIFO);
 use Step::Job qw(fail);
-use Step::Process qw(KILLED POLL_SECONDS READ_BYTES TERMINATED pause read_input);
-use Step::Protocol qw(INPUT_FILE PLAN_FILE);
+use Step::Process qw(KILLED POLL_SECONDS READ_BYTES TERMINATED pause read_input ready);
+use Step::Protocol qw(CHUNKS_MARKER INPUT_FILE PLAN_FILE);
 use Step::Supervisor;
+use Syscalls qw(AT_FDCWD call try_call);
 
-use constant JOB_STOP_POLLS => 50;
+use constant { JOB_STOP_POLLS => 50, SHORT_POLLS => 50, SHORT_POLL_SECONDS => 0.002 };
 
 # The daemon also stores its exit code if the supervisor fails. It holds the lock until then.
-my ($daemon, $daemon_directory, $daemon_lock) = (0);
+my ($daemon, $daemon_directory, @held_by_daemon) = (0);
 END { $daemon_directory->store('status', $?) if $daemon == $$ && !$daemon_directory->is_gone }
 
 sub main {
-    my (undef, $directory, @sizes) = @_;
+    my ($class, $directory, @sizes) = @_;
     my ($plan, $input) = map { read_input($_) } @sizes;
+    my $self = bless { directory => $directory, unbuffered => index($plan, "\0unbuffered ") >= 0 }, $class;
+    $SIG{TERM} = sub { $self->{signalled} = 1 };
     $directory->add_process('attached', $$);
-    my @pipes = map { open_pipe($directory->path($_)) } qw(out err);
-    if (!$directory->is_stop_requested && mkdir $directory->path('started')) {
-        $directory->store(PLAN_FILE, $plan);
-        $directory->store(INPUT_FILE, $input);
-        start_daemon($directory, @pipes);
-    }
-    return relay($directory, @pipes);
+    try_call(mknodat => AT_FDCWD, $directory->path($_), S_IFIFO | 0600, 0) for qw(out err);
+    $self->{pipes} = [ map { [ $self->open_file($_) ] } qw(out err) ];
+    $self->start_daemon($plan, $input);
+    # An srun of 0.6.0 or older does not ask for chunks.
+    @{$self}{qw(wanted chunk_bytes)} = $plan =~ /\Aoutput-chunks (\d+) (\d+)\0/;
+    return $self->relay;
 }
 
-# The pipe is opened for writing too, so that neither side sees an end when the other goes.
-sub open_pipe {
-    my ($path) = @_;
-    POSIX::mkfifo($path, 0600);
-    sysopen my $pipe, $path, O_RDWR or fail("$path: $!");
-    return $pipe;
-}
-
-sub open_lock {
-    my ($directory) = @_;
-    open my $lock, '>>', $directory->path('lock') or fail($directory->path('lock') . ": $!");
-    return $lock;
+# A pipe is opened for writing too, so that neither side sees an end when the other goes.
+sub open_file {
+    my ($self, $name, $flags) = @_;
+    my $path = $self->{directory}->path($name);
+    sysopen my $file, $path, O_RDWR | ($flags // 0), 0600 or fail("$path: $!");
+    return $file;
 }
 
 sub start_daemon {
-    my ($directory, @pipes) = @_;
-    my $lock = open_lock($directory);
-    flock $lock, LOCK_EX;
+    my ($self, $plan, $input) = @_;
+    my ($directory, $pipes, $lock) = (@{$self}{qw(directory pipes)}, $self->open_file(lock => O_CREAT));
+    return if $directory->is_stop_requested || !flock($lock, LOCK_EX | LOCK_NB) || !mkdir $directory->path('started');
+    $directory->store(PLAN_FILE, $plan);
+    $directory->store(INPUT_FILE, $input);
+    # This call learns of the daemon's end through a pipe, whereas later calls poll the lock.
+    pipe $self->{daemon_end}, my $alive or fail("pipe: $!");
     my $child = fork // fail("fork: $!");
     return waitpid $child, 0 if $child;
-    POSIX::setsid();
+    call('setsid');
     exit 0 if fork // fail("fork: $!");
     open STDIN, '<', '/dev/null';
-    open STDOUT, '>&', $pipes[0];
-    open STDERR, '>&', $pipes[1];
-    ($daemon, $daemon_directory, $daemon_lock) = ($$, $directory, $lock);
-    my $code = Step::Supervisor->new($directory)->run;
-    pause(POLL_SECONDS) while !$directory->is_gone && IO::Select->new(@pipes)->can_read(0);
+    open STDOUT, '>&', $pipes->[0][0];
+    open STDERR, '>&', $pipes->[1][0];
+    ($daemon, $daemon_directory, @held_by_daemon) = ($$, $directory, $lock, $alive);
+    my ($code, $polls) = (Step::Supervisor->new($directory)->run, 0);
+    pause(++$polls < SHORT_POLLS ? SHORT_POLL_SECONDS : POLL_SECONDS) while !$directory->is_gone && ready(read => 0, @{$pipes});
     exit $code;
 }
 
@@ -74,27 +71,68 @@ sub await_job_stop {
 
 # Copies the daemon's output until it has ended, and returns its exit code.
 sub relay {
-    my ($directory, @pipes) = @_;
-    my $lock = open_lock($directory);
-    STDOUT->autoflush(1);
-    my $sources = IO::Select->new([ $pipes[0], \*STDOUT ], [ $pipes[1], \*STDERR ], [ \*STDIN ]);
-    my ($signalled, $ended);
-    $SIG{TERM} = sub { $signalled = 1 };
-    while (!$ended) {
-        if ($signalled) {
-            await_job_stop($directory) or return TERMINATED;
-            $signalled = 0;
-        }
-        $ended = flock $lock, LOCK_SH | LOCK_NB;
-        for ($sources->can_read($ended ? 0 : POLL_SECONDS)) {
-            my ($from, $to) = @{$_};
-            # Standard input ends when the agent is gone.
-            $to or return KILLED;
-            sysread $from, my $data, READ_BYTES;
-            print {$to} $data;
-        }
+    my ($self) = @_;
+    my ($directory, $lock) = ($self->{directory}, $self->open_file(lock => O_CREAT));
+    local $| = 1;
+    print "\0", CHUNKS_MARKER, "\0" if $self->{chunk_bytes};
+    while (!delete $self->{signalled} || await_job_stop($directory)) {
+        # Standard input ends when the agent is gone.
+        return KILLED if ready(read => 0, [ \*STDIN ]);
+        my $ended = flock $lock, LOCK_SH | LOCK_NB;
+        next if $self->{chunk_bytes} ? $self->send_chunk : $self->send_plain;
+        return $directory->load('status') // KILLED if $ended;
+        ready(read => POLL_SECONDS, @{ $self->{pipes} }, map { [$_] } \*STDIN, $self->{daemon_end} // ());
     }
-    return $directory->load('status') // KILLED;
+    return TERMINATED;
+}
+
+# Returns at most so much of the output and of the errors, without waiting.
+sub read_pipes {
+    my ($self, $bytes) = @_;
+    my @texts = ('', '');
+    sysread $self->{pipes}[$_][0], $texts[$_], $bytes for grep { ready(read => 0, $self->{pipes}[$_]) } 0, 1;
+    return @texts;
+}
+
+# Returns whether there was something to send, as send_chunk does.
+sub send_plain {
+    my ($self) = @_;
+    my ($output, $errors) = $self->read_pipes(READ_BYTES);
+    print $output;
+    print {*STDERR} $errors;
+    return length $output . $errors;
+}
+
+# srun acknowledges each chunk with one byte.
+sub send_chunk {
+    my ($self) = @_;
+    my $file = $self->{chunk_file} //= $self->open_file(chunk => O_CREAT);
+    # An earlier call of attach may not have noticed the end of its stream.
+    1 while !flock($file, LOCK_EX) && $!{EINTR};
+    my ($number, $body) = $self->take_chunk($file);
+    flock $file, LOCK_UN;
+    return 0 if !length $body;
+    print pack('Q>', $number), $body;
+    read_input(1);
+    $self->{wanted} = $number + 1;
+    return 1;
+}
+
+# Returns the number and the body of the first chunk that srun has not acknowledged. The file keeps them for the next call.
+sub take_chunk {
+    my ($self, $file) = @_;
+    sysseek $file, 0, 0;
+    sysread $file, my $stored, -s $file || 0;
+    my ($number, $body) = length $stored ? unpack 'Q> N/a', $stored : (0, '');
+    my $acknowledged = $number < $self->{wanted};
+    return ($number, $body) if !$acknowledged && length $body;
+    $number = $self->{wanted} if $acknowledged;
+    my @texts = $self->read_pipes($self->{chunk_bytes});
+    my $continues = !$self->{unbuffered} || ready(read => 0, @{ $self->{pipes} }) ? 1 : 0;
+    $body = (grep { length } @texts) ? pack('C N N a* a*', $continues, (map { length } @texts), @texts) : '';
+    sysseek $file, 0, 0;
+    syswrite $file, pack 'Q> N/a', $number, $body if $acknowledged || length $body;
+    return ($number, $body);
 }
 
 1;
