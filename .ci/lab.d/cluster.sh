@@ -37,11 +37,11 @@ YAML
 install_build() {
   local package
   restart_server
-  for package in common agent; do
+  for package in common cli agent; do
     cp "$(find "$build" -maxdepth 1 -name "surestate-${package}_*.deb" | sort -V | tail -n 1)" "$shared/$package.deb"
   done
   on_node sh -c 'systemctl stop surestate-agent 2>/dev/null; dpkg --install --force-confold --force-unsafe-io --no-triggers "$@"' - \
-    "$shared/common.deb" "$shared/agent.deb" >"$state/dpkg.log" || die "dpkg failed: $(cat "$state/dpkg.log")"
+    "$shared/common.deb" "$shared/cli.deb" "$shared/agent.deb" >"$state/dpkg.log" || die "dpkg failed: $(cat "$state/dpkg.log")"
   say "the packages are installed"
   configure_agent ""
 }

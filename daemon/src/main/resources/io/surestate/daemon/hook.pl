@@ -1,3 +1,4 @@
+#!/usr/bin/env perl
 # Supervises one run of a hook. It outlives the daemon that started it, so the time limit holds and the hook's output has a reader.
 #   perl -e THIS SECONDS BYTES LOCK PROGRAM    with the hook's standard input in HOOK_INPUT; without PROGRAM it only waits for LOCK
 # Prints how the hook ended, the last BYTES of its standard error and those of its standard output, separated by NUL.
@@ -15,33 +16,41 @@ my $tick = POSIX::sysconf(POSIX::_SC_CLK_TCK());
 # Monotonic.
 sub now { return (POSIX::times())[0] / $tick }
 
-sub pause { select undef, undef, undef, STEP_SECONDS }
+sub pause { return select undef, undef, undef, STEP_SECONDS }
 
 # Programs do not inherit the lock, so a daemon that the hook leaves does not hold it. A full disk may have left nothing to lock.
-my $locked;
-if (open $locked, '<', $lock) {
+sub take_lock {
+    open my $file, '<', $lock or return;
     my $until = now() + $seconds + 2 * KILL_SECONDS;
-    until (flock $locked, LOCK_EX | LOCK_NB) {
+    until (flock $file, LOCK_EX | LOCK_NB) {
         print "busy\0\0" and exit if now() > $until;
         pause();
     }
+    return $file;
 }
+
+my $locked = take_lock();
 print "exit 0\0\0" and exit unless defined $program;
 
-pipe my $in, my $in_end or die "pipe: $!\n";
-pipe my $out, my $out_end or die "pipe: $!\n";
-pipe my $err, my $err_end or die "pipe: $!\n";
-my $hook = fork // die "fork: $!\n";
-if (!$hook) {
-    POSIX::setsid();
-    open STDIN, '<&', $in and open STDOUT, '>&', $out_end and open STDERR, '>&', $err_end or POSIX::_exit(126);
-    no warnings 'exec';
-    exec { $program } $program;
-    my $status = $! == POSIX::ENOENT() ? 127 : 126;
-    syswrite STDERR, "$program: $!\n";
-    POSIX::_exit($status);
+# Returns the hook's pid, and the pipes of its input, output and errors.
+sub start {
+    pipe my $in, my $to_hook or die "pipe: $!\n";
+    pipe my $output, my $out_end or die "pipe: $!\n";
+    pipe my $errors, my $err_end or die "pipe: $!\n";
+    my $pid = fork // die "fork: $!\n";
+    if (!$pid) {
+        POSIX::setsid();
+        open STDIN, '<&', $in and open STDOUT, '>&', $out_end and open STDERR, '>&', $err_end or POSIX::_exit(126);
+        no warnings 'exec';
+        exec { $program } $program;
+        my $status = $! == POSIX::ENOENT() ? 127 : 126;
+        syswrite STDERR, "$program: $!\n";
+        POSIX::_exit($status);
+    }
+    return $pid, $to_hook, $output, $errors;
 }
-close $_ for $in, $out_end, $err_end;
+
+my ($hook, $in_end, $out, $err) = start();
 $SIG{PIPE} = 'IGNORE';
 fcntl $in_end, Fcntl::F_SETFL(), Fcntl::O_NONBLOCK();
 

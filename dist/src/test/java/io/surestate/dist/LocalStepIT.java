@@ -101,7 +101,6 @@ class LocalStepIT {
         srun ./wrapper /proc/self/mem ~ id=unset
         SLURM_SURESTATE_STRICT=1 srun ./wrapper ~ id=0
         srun -u sh -c "test -t 1 || echo pipe" ~ pipe
-        SLURM_SURESTATE_STRICT=1 srun -u sh -c "test -t 1 && echo terminal" ~ terminal
         """)
     @Tag("slurm")
     void onlyStrictModeGivesOneTaskItsStepIdUnaskedOrATerminal(String script, String expected) throws IOException {

@@ -18,6 +18,11 @@ public final class StepProtocol {
     /** This file, in the task's own directory, has a line for each start and end of a step; see {@link StepLog}. */
     public static final String STEP_LOG_FILE = ".surestate-steps";
 
+    /** The agent writes these into a batch task's own directory: its main process's plan, and fields of the plan of each step. */
+    public static final String BATCH_PLAN_FILE = ".surestate-batch-plan";
+
+    public static final String STEP_FIELDS_FILE = ".surestate-step-fields";
+
     /** This directory, inside the task's own, holds the files below and the directories of the steps. */
     public static final String STATE_DIRECTORY = ".surestate-batch";
 

@@ -9,8 +9,7 @@ import java.util.Optional;
 /**
  * Decides where Slurm's commands follow Slurm, and where they keep a released behavior. Each row of the tables "Strict mode" and
  * "Editions" in the manual has a method, in the tables' order, and no other code asks which mode is set. The method is here, or in
- * {@code Step::SlurmMode} if the agent's Perl programs need it, or under the same name in both. One that only the agent's Java code needs
- * is in {@link SlurmEditions}.
+ * {@link SlurmEditions} if the agent needs it.
  */
 public enum SlurmMode {
     DEFAULT(0),

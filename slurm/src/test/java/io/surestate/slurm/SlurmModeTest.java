@@ -2,7 +2,6 @@ package io.surestate.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.CaseFormat;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,21 +40,16 @@ class SlurmModeTest {
 
     @Test
     void theManualHasARowForEachDecisionOfEachEdition() throws Exception {
-        String perl =
-                Files.readString(Path.of("../node-agent/src/main/resources/io/surestate/agent/step/Step/SlurmMode.pm"));
         assertThat(SlurmMode.values()).hasSize(SlurmEditions.NEWEST + 1);
         Set<String> earlier = decisions(SlurmMode.DEFAULT);
         for (int edition = SlurmEditions.FIRST; edition <= SlurmEditions.NEWEST; edition++) {
             Set<String> added = decisions(SlurmMode.valueOf("EDITION_" + edition));
-            if (SlurmEditions.namesBlockInAddress(edition)) {
-                added.add("namesBlockInAddress");
+            for (Method ofAgent : SlurmEditions.class.getDeclaredMethods()) {
+                if (ofAgent.getReturnType() == boolean.class && (boolean) ofAgent.invoke(null, edition)) {
+                    added.add(ofAgent.getName());
+                }
             }
             added.removeAll(earlier);
-            Pattern.compile("(?m)^sub (\\w+) .*_since\\(" + edition + "\\)")
-                    .matcher(perl)
-                    .results()
-                    .forEach(function ->
-                            added.add(CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, function.group(1))));
             String cell = "| " + edition + " |";
             assertThat(rows("| Subject | Default | Strict | From edition |").filter(row -> row.endsWith(cell)))
                     .as("the rows for %s", added)

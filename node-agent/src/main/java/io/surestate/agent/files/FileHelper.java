@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** One process of {@code user-files.pl}, which makes one call at a time. Only {@link #kill} is thread-safe. */
+/** One process of {@code Launcher/UserFiles.pm}, which makes one call at a time. Only {@link #kill} is thread-safe. */
 final class FileHelper implements AutoCloseable {
     private static final int ENOENT = 2;
     private static final int EACCES = 13;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param ownNetwork it sees no network but a loopback of its own
  * @param environment all that the program gets
  * @param command the program and its arguments
- * @param options further instructions, such as those for {@code sandbox.pl}
+ * @param options further instructions, such as those for {@code Sandbox.pm}
  */
 public record LaunchPlan(
         List<Path> procsFiles,

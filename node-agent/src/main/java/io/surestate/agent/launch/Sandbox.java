@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Prepares the account, directories and file system view of one authenticated task; {@code sandbox.pl} applies them. May block. */
+/** Prepares the account, directories and file system view of one authenticated task; {@code Sandbox.pm} applies them. May block. */
 final class Sandbox {
     private static final Logger LOG = LoggerFactory.getLogger(Sandbox.class);
     private static final List<Path> PRIVATE =

@@ -35,7 +35,7 @@ public record StepImages(DriverSettings settings, ContainerDrivers drivers, long
     private static final long POLL_MILLIS = 20;
 
     /**
-     * Writes the description for {@code image-mount.pl}, which deletes it. A problem with the image is a part of it.
+     * Writes the description for {@code ImageMount.pm}, which deletes it. A problem with the image is a part of it.
      *
      * @param image empty = none is needed
      * @param taskIsOver asked while a pull goes on

@@ -16,6 +16,7 @@ import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Prestart;
+import io.surestate.agent.step.BatchFiles;
 import io.surestate.agent.step.StepRuntime;
 import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
@@ -153,13 +154,13 @@ public final class TaskStart {
             deviceFilter = control.get().deviceFilter(bounds.denied());
             writeProcsFiles(directory, control.get().procsFiles());
         }
-        Launch launch = new Launch(task, directory.work());
+        Launch launch = new Launch(BatchFiles.withoutContainerScript(task, directory.work()), directory.work());
         prestart.run(launch);
         String home = sandbox.map(own -> own.account().home()).orElse(account.isPresent() ? "" : settings.home());
         String user = account.map(Account::name).orElseGet(() -> System.getProperty("user.name"));
         LaunchPlan plan = task.getGroup().getImage().isEmpty()
                 ? plan(
-                        task,
+                        launch.task(),
                         directory,
                         sandbox.isPresent() ? Optional.empty() : account.map(Account::name),
                         control,
@@ -219,7 +220,8 @@ public final class TaskStart {
             Optional<ControlGroup> control,
             String deviceFilter,
             Map<String, String> environment,
-            List<LaunchPlan.Field> sandbox) {
+            List<LaunchPlan.Field> sandbox)
+            throws IOException {
         TaskGroup group = task.getGroup();
         return new LaunchPlan(
                 control.map(ControlGroup::procsFiles).orElse(List.of()),
@@ -229,7 +231,7 @@ public final class TaskStart {
                 account,
                 group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
                 environment,
-                group.getCommandList(),
+                BatchFiles.prepare(task, environment, directory.work()),
                 sandbox);
     }
 

@@ -37,20 +37,21 @@ public record ContainerSpec(
         Optional<ContainerCgroup> cgroup) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final List<String> CAPABILITIES = List.of(
-            "CAP_CHOWN",
-            "CAP_DAC_OVERRIDE",
-            "CAP_FOWNER",
-            "CAP_FSETID",
-            "CAP_KILL",
-            "CAP_NET_BIND_SERVICE",
-            "CAP_SETFCAP",
-            "CAP_SETGID",
-            "CAP_SETPCAP",
-            "CAP_SETUID",
-            "CAP_SYS_CHROOT");
+    /** A container keeps these capabilities, which have these numbers. */
+    public static final Map<String, Integer> CAPABILITIES = Map.ofEntries(
+            Map.entry("CAP_CHOWN", 0),
+            Map.entry("CAP_DAC_OVERRIDE", 1),
+            Map.entry("CAP_FOWNER", 3),
+            Map.entry("CAP_FSETID", 4),
+            Map.entry("CAP_KILL", 5),
+            Map.entry("CAP_NET_BIND_SERVICE", 10),
+            Map.entry("CAP_SETFCAP", 31),
+            Map.entry("CAP_SETGID", 6),
+            Map.entry("CAP_SETPCAP", 8),
+            Map.entry("CAP_SETUID", 7),
+            Map.entry("CAP_SYS_CHROOT", 18));
     /** Paths in {@code /proc} and {@code /sys} that expose or change the host. */
-    private static final List<String> HIDDEN = List.of(
+    public static final List<String> HIDDEN = List.of(
             "/proc/acpi",
             "/proc/kcore",
             "/proc/keys",
@@ -63,7 +64,7 @@ public record ContainerSpec(
 
     private static final String DIRECTORY_ANNOTATION = "io.surestate.working-directory";
 
-    private static final List<String> UNCHANGED =
+    public static final List<String> UNCHANGED =
             List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
     /** The content of {@code config.json} in a bundle whose root file system is {@code rootfs}. */
@@ -121,7 +122,7 @@ public record ContainerSpec(
         for (String set : List.of("bounding", "effective", "permitted")) {
             ArrayNode all = capabilities.putArray(set);
             if (uid == 0 || set.equals("bounding")) {
-                strings(all, CAPABILITIES);
+                strings(all, CAPABILITIES.keySet().stream().sorted().toList());
             }
         }
     }

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  */
 public final class SeccompProfile {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int EPERM = 1;
-    private static final int ENOSYS = 38;
-    private static final int AF_VSOCK = 40;
+    static final int EPERM = 1;
+    static final int ENOSYS = 38;
+    static final int AF_VSOCK = 40;
 
     private static final String DENIED = """
             acct add_key bpf clock_settime clock_settime64 create_module delete_module fanotify_init finit_module fsconfig
@@ -25,7 +25,7 @@ public final class SeccompProfile {
             vm86old _sysctl""";
 
     /** Without CAP_SYS_ADMIN, every other namespace needs this one first. */
-    private static final long CLONE_NEWUSER = 0x1000_0000L;
+    static final int CLONE_NEWUSER = 0x1000_0000;
 
     private SeccompProfile() {}
 

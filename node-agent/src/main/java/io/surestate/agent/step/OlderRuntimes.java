@@ -48,7 +48,8 @@ public final class OlderRuntimes {
     }
 
     private boolean isUnused(String name) {
-        if (StepModules.PROGRAMS.contains(name) || name.matches("slurm|step(-.*)?|surestate-park")) {
+        if (StepModules.PROGRAMS.contains(name)
+                || name.matches("slurm|step(-.*)?|surestate-park|(?!launcher\\.).*\\.pl")) {
             return !used.containsValue(UNVERSIONED);
         }
         return name.startsWith(StepRuntime.PREFIX) && !used.containsValue(name);

@@ -2,13 +2,14 @@ package io.surestate.agent.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.agent.host.LinuxConstants;
+import io.surestate.agent.host.PerlConstants;
 import io.surestate.agent.host.Scripts;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,7 +37,6 @@ record StepModules(SortedMap<String, String> texts) {
             "CommandFiles",
             "Container",
             "Container/Accounts",
-            "Container/Confine",
             "Container/Entry",
             "Container/Helper",
             "Container/Monitor",
@@ -60,11 +60,7 @@ record StepModules(SortedMap<String, String> texts) {
             "LocalTask",
             "Mode/Attach",
             "Mode/Feed",
-            "Mode/Prepare",
-            "Mode/Pump",
             "Mode/Reap",
-            "Mode/Run",
-            "Mode/Stop",
             "Mode/Terminal",
             "OpenMpi",
             "Output",
@@ -72,7 +68,6 @@ record StepModules(SortedMap<String, String> texts) {
             "Pmi",
             "Pmi2",
             "Process",
-            "Protocol",
             "Pty",
             "Queue",
             "Relay",
@@ -80,11 +75,12 @@ record StepModules(SortedMap<String, String> texts) {
             "RunningStep",
             "Slots",
             "SlurmMode",
-            "SlurmText",
             "SrunOptions",
             "Supervisor",
             "Tree");
-    private static final String PLACEHOLDER = "        # The agent replaces this line.\n";
+    /** The other programs are copies of {@code run-module}. */
+    private static final List<String> WITH_OWN_SOURCE =
+            List.of(StepProtocol.STEP_PROGRAM, StepProtocol.CONTAINER_PROGRAM, DISPATCHER);
 
     StepModules {
         texts = Collections.unmodifiableSortedMap(new TreeMap<>(texts));
@@ -97,11 +93,17 @@ record StepModules(SortedMap<String, String> texts) {
             texts.put("Step/" + name + ".pm", read("Step/" + name + ".pm"));
         }
         for (String program : PROGRAMS) {
-            texts.put(program, read(program));
+            texts.put(program, read(WITH_OWN_SOURCE.contains(program) ? program : "run-module"));
         }
-        texts.computeIfPresent("Step/Protocol.pm", (path, text) -> text.replace(PLACEHOLDER, constants()));
+        texts.put(
+                "Step/Protocol.pm",
+                PerlConstants.module(
+                        "Step::Protocol",
+                        Stream.of(StepProtocol.class.getFields())
+                                .collect(Collectors.toMap(Field::getName, StepModules::value))));
+        texts.put("Linux.pm", LinuxConstants.module());
         // The launcher makes the same system calls.
-        texts.put("Syscalls.pm", read("/io/surestate/agent/launch/syscalls.pl"));
+        texts.put("Syscalls.pm", read("/io/surestate/agent/launch/Syscalls.pm"));
         return new StepModules(texts);
     }
 
@@ -109,17 +111,9 @@ record StepModules(SortedMap<String, String> texts) {
         return Scripts.readForJobs(StepModules.class, resource);
     }
 
-    private static String constants() {
-        return Stream.of(StepProtocol.class.getFields())
-                .sorted(Comparator.comparing(Field::getName))
-                .map(field -> "        " + field.getName() + " => " + literal(field) + ",\n")
-                .collect(Collectors.joining());
-    }
-
-    private static String literal(Field constant) {
+    private static Object value(Field constant) {
         try {
-            Object value = constant.get(null);
-            return value instanceof String text ? "'" + text.replaceAll("['\\\\]", "\\\\$0") + "'" : value.toString();
+            return constant.get(null);
         } catch (IllegalAccessException impossible) {
             throw new LinkageError(constant + " is public", impossible);
         }

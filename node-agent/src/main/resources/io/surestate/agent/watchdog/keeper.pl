@@ -1,3 +1,4 @@
+#!/usr/bin/env perl
 # The task watchdog: kills guarded tasks when the lease expires, even if the agent has died.
 #   keeper.pl DIRECTORY [stay]     with "stay" there is always one, whoever starts it; else it leaves when nobody needs it
 # In the directory's "state": a deadline in milliseconds since boot, the agent's process and its start, then one line for each guarded task: its token and its
@@ -24,7 +25,7 @@ my ($home, $stay) = @ARGV;
 sub text {
     my ($path) = @_;
     open my $file, '<', $path or return '';
-    local $/;
+    local $/ = undef;
     return <$file> // '';
 }
 
@@ -85,7 +86,8 @@ sub read_each {
 
 # Returns the session leaders that the tasks have recorded. A reused PID names another session.
 sub leaders {
-    my @claims = grep { m{/claim-[^/]*\z} && -f } map { entries($_->{directory}) } @_;
+    my (@tasks) = @_;
+    my @claims = grep { m{/claim-[^/]*\z} && -f } map { entries($_->{directory}) } @tasks;
     my %began = map { text($_) =~ /^(?:leader|\w+-copier) (\d+) (\d+)\n/mg } @claims;
     my $drop_reused = sub { delete $began{ $_[0] } if length $_[1] && $_[1] ne $began{ $_[0] } };
     read_each(stat => sub { (parse_stat(@_))[1] }, $drop_reused, grep { -e "/proc/$_" } keys %began);
@@ -100,7 +102,8 @@ sub processes_in {
 
 # Kills the processes in the cgroups of the tasks, and returns them.
 sub kill_cgroups {
-    my @groups = map { m{\A(.*)/} } map { split /\n/, text("$_->{directory}/cgroup") } @_;
+    my (@tasks) = @_;
+    my @groups = map { m{\A(.*)/} } map { split /\n/, text("$_->{directory}/cgroup") } @tasks;
     my @pids = map { processes_in($_) } @groups;
     overwrite($_, '1') for grep { -e } map {"$_/cgroup.kill"} @groups;
     kill KILL => @pids;
@@ -111,13 +114,15 @@ sub kill_cgroups {
 
 # Returns the parent and the session in the text of /proc/PID/status, unless all threads of the process have exited.
 sub relatives {
-    my %field = $_[0] =~ /^(State|Threads|PPid|NSsid):\s+(\w+)/mg;
+    my ($status) = @_;
+    my %field = $status =~ /^(State|Threads|PPid|NSsid):\s+(\w+)/mg;
     return !$field{State} || $field{State} =~ /[ZX]/ && $field{Threads} <= 1 ? '' : "$field{PPid} $field{NSsid}";
 }
 
 # Kills the sessions of the tasks with all their descendants. Returns these processes, and then all others.
 sub kill_sessions {
-    my %leaders = map { $_ => 1 } leaders(@_);
+    my (@tasks) = @_;
+    my %leaders = map { $_ => 1 } leaders(@tasks);
     my (%session, %children, %killed);
     my $note = sub {
         my ($parent, $session) = split ' ', $_[1] or return;
@@ -149,14 +154,14 @@ sub kill_by_token {
 # Kills until no further process appears. Returns whether none is left, which is false while one cannot die.
 sub kill_all {
     my (@tasks) = @_;
-    my (%seen, @left);
+    my (%seen, @remaining);
     do {
         my ($members, $others) = kill_sessions(@tasks);
-        @left = (@$members, kill_cgroups(@tasks));
+        @remaining = (@$members, kill_cgroups(@tasks));
         # The search may be slow, so it waits until all that is recorded has been killed.
-        push @left, kill_by_token($others, @tasks) if !grep { !$seen{$_} } @left;
-    } while (grep { !$seen{$_}++ } @left);
-    return !@left;
+        push @remaining, kill_by_token($others, @tasks) if !grep { !$seen{$_} } @remaining;
+    } while (grep { !$seen{$_}++ } @remaining);
+    return !@remaining;
 }
 
 # The child that writes marks, while it has not ended.
@@ -178,6 +183,7 @@ sub mark {
         undef $marker;
         return;
     }
+    return;
 }
 
 # A pipe whose lines a child writes to "beat". If that child dies, so does the watchdog, which is then replaced.
@@ -186,7 +192,7 @@ sub beats {
     my $child = fork // exit 1;
     if (!$child) {
         close $to;
-        $0 = 'surestate-keeper-beat';
+        local $0 = 'surestate-keeper-beat';
         while (my $beat = <$from>) {
             overwrite('beat', $beat);
         }

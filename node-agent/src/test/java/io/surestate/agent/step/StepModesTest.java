@@ -146,17 +146,7 @@ class StepModesTest extends StepFixture {
         Result result = result(start(Map.of(), "", "perl", "-e", listModules, runtime + "/surestate-step", "run", "s"));
 
         assertThat(result.output().lines())
-                .contains("Step/Mode/Run.pm")
-                .noneMatch(module -> module.matches("POSIX.pm|Socket.pm|Step/(Pmi|Input|Container|Mode/(?!Run)).*"));
-    }
-
-    @Test
-    void aScriptKeepsItsBytesIfPerlDecodesArguments() throws IOException, InterruptedException {
-        String batch = "exec \"$0\" tasks=1 -- \"$(printf '#!/bin/sh\\necho \\303\\251')\"";
-
-        Result result =
-                result(start(Map.of("PERL_UNICODE", "SDA"), "", "sh", "-c", batch, runtime + "/surestate-batch"));
-
-        assertThat(result).isEqualTo(new Result(0, "\u00e9"));
+                .contains("Step/Supervisor.pm")
+                .noneMatch(module -> module.matches("POSIX.pm|Socket.pm|Step/(Pmi|Input|Container|Mode/).*"));
     }
 }

@@ -8,8 +8,10 @@ import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.Isolation;
+import io.surestate.api.slurm.ContainerScript;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.TaskGroup;
@@ -18,11 +20,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Submit directories, output files, variables and the time limit signal, with real processes. */
 class BatchTaskTest {
@@ -209,5 +214,91 @@ class BatchTaskTest {
 
     private void awaitOutput(String text) {
         real.await(driver -> real.output("a-1", "stdout").equals(text));
+    }
+
+    private DesiredTask.Builder batch(Map<String, String> variables, String... words) {
+        DesiredTask.Builder task = task("", group -> {
+            group.clearCommand().addCommand("surestate-batch").addAllCommand(List.of(words));
+            variables.forEach(
+                    (name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+        });
+        task.getAllocationBuilder().getTaskBuilder().setIndex(0);
+        return task;
+    }
+
+    @Test
+    void aScriptIsInNoCommandLineAndGetsItsArgumentsInputAndHosts() throws IOException {
+        Files.writeString(root.resolve("in-007%b"), "input\n");
+
+        run(batch(
+                Map.of(),
+                "tasks=3",
+                "input=in-%3j%b",
+                "--",
+                "#!/bin/sh -e\necho \"é $1\"; cat - $HYDRA_HOST_FILE /proc/$PPID/cmdline",
+                "a b"));
+
+        assertThat(real.output("a-1", "stdout"))
+                .startsWith("é a b\ninput\nn1:3\n")
+                .endsWith("/surestate-batch\0");
+    }
+
+    @Test
+    void theScriptOfAContainerIsInNoCommandLine() {
+        String script = "echo private $1; cat /proc/$PPID/cmdline";
+
+        run(task(
+                "",
+                group -> group.clearCommand()
+                        .addAllCommand(List.of(
+                                "timeout", "600", "sh", "-c", ContainerScript.STORE_AND_RUN, script, "sh -e", "a"))));
+
+        assertThat(real.output("a-1", "stdout"))
+                .startsWith("private a\ntimeout")
+                .containsOnlyOnce("private");
+    }
+
+    @Test
+    void theVariablesOfPerlReachOnlyTheScript() {
+        Map<String, String> variables =
+                Map.of("PERL5OPT", "-Mabsent", "PERLIO", ":utf8", "PERL_UNICODE", "SDA", "PATH", "/absent");
+
+        assertThat(run(batch(variables, "--", "#!/bin/sh\necho é $PERL5OPT $PERLIO $PERL_UNICODE")))
+                .isEmpty();
+
+        assertThat(real.output("a-1", "stdout")).isEqualTo("é -Mabsent :utf8 SDA\n");
+    }
+
+    /** The plan is one that an srun of 0.6.0 would write. */
+    @ParameterizedTest
+    @CsvSource({
+        "OTHER, 2, 0, Killed by signal 9",
+        "SLURM_SURESTATE_STRICT, 1, unset terminal, Killed by signal 9",
+        "SLURM_SURESTATE_STRICT, '', unset terminal, Killed"
+    })
+    void theAgentAppliesTheEditionOfStrictMode(String flag, String edition, String printed, String signal) {
+        run(batch(Map.of(flag, "1", "SLURM_SURESTATE_EDITION", edition), "--", """
+    #!/bin/sh
+    echo ${SLURM_RESTART_COUNT-unset}
+    printf '%s\\0' 'unbuffered 1' 'word sh' 'word -c' 'word test -t 1 && echo terminal; kill -9 $$' 'rank 0' >plan
+    surestate-step prepare s $(wc -c <plan) <plan && surestate-step run s
+    """));
+
+        assertThat(real.output("a-1", "stdout")).isEqualToNormalizingWhitespace(printed);
+        assertThat(real.output("a-1", "stderr")).endsWith("task 0: " + signal + "\n");
+    }
+
+    @Test
+    void aStrictJobIsToldWhyItIsStopped() {
+        DesiredTask.Builder task = batch(Map.of("SLURM_SURESTATE_STRICT", "1"), "--", "#!/bin/sh\n" + TRAPS);
+        real.driver().start(task.build());
+        real.await(driver -> real.output("a-1", "stdout").contains("ready"));
+
+        real.driver().update(task.setStopCause(EndCode.END_CODE_PREEMPTED).build());
+        real.driver().stop("a-1", HOUR);
+        real.await(driver -> driver.tasks().stream().allMatch(KnownTask::ended));
+
+        assertThat(real.output("a-1", "stderr"))
+                .containsPattern("JOB 7 ON \\S* CANCELLED AT [-0-9T:]{19} DUE TO PREEMPTION \\*{3}\n");
     }
 }

@@ -242,10 +242,10 @@ class LauncherScriptTest {
 
     /** What Perl warns of would appear in the output of each command in a task. The three scripts load all other parts. */
     @ParameterizedTest
-    @ValueSource(strings = {"launcher.pl", "launcher-spawn.pl", "launcher-enter.pl"})
+    @ValueSource(strings = {"launcher.pl", "Launcher/Spawn.pm", "Launcher/Enter.pm"})
     void perlHasNothingToSayOfIt(String name) throws IOException {
         Path checked = script.resolveSibling(name);
-        Process check = new ProcessBuilder("perl", "-wc", checked.toString())
+        Process check = new ProcessBuilder("perl", "-I" + script.getParent(), "-wc", checked.toString())
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

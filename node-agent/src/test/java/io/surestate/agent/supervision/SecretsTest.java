@@ -158,18 +158,22 @@ class SecretsTest {
     @Test
     void helpersThatPrecedeTheProgramGetNoValueAsAnArgument() throws Exception {
         Path variables = Files.writeString(root.resolve("variables"), "TOKEN=" + VALUE + "\0");
-        Files.writeString(root.resolve("task.journal"), "folder /\0cores 0\0secrets " + variables + "\0");
+        Files.writeString(
+                root.resolve("task.journal"), "folder /\0cores 0\0variable PLAIN=private\0secrets " + variables + "\0");
         Path helper = Files.writeString(root.resolve("taskset"), "#!/bin/sh\necho \"$*\"; shift 2; exec \"$@\"\n");
         Files.setPosixFilePermissions(helper, PosixFilePermissions.fromString("rwxr-xr-x"));
-        ProcessBuilder launcher = new ProcessBuilder("perl", "lib/launcher.pl", "enter", "1", "printenv", "TOKEN")
+        ProcessBuilder launcher = new ProcessBuilder(
+                        "perl", "lib/launcher.pl", "enter", "1", "printenv", "PLAIN", "TOKEN")
                 .directory(root.toFile());
         launcher.environment().put("PATH", root + ":" + Tools.PATH);
 
         List<String> lines =
                 launcher.start().inputReader(StandardCharsets.UTF_8).lines().toList();
 
-        assertThat(lines).hasSize(2).endsWith(VALUE);
-        assertThat(lines.get(0)).contains("printenv").doesNotContain("s3cr3t");
+        assertThat(lines).endsWith("private", VALUE);
+        assertThat(String.join(" ", lines.subList(0, lines.size() - 2)))
+                .contains("printenv")
+                .doesNotContain("s3cr3t", "private");
     }
 
     @Test

@@ -119,16 +119,18 @@ abstract class StepContainerFixture {
 
     /** @param principal empty = an anonymous job */
     void startJob(String principal) {
-        DesiredTask.Builder task = Tasks.shell(1, "echo ready; exec sleep 600").toBuilder()
+        DesiredTask.Builder task = Tasks.shell(1, "").toBuilder()
                 .setPrincipal(principal)
                 .setRank(Rank.getDefaultInstance())
                 .setGang(Gang.newBuilder()
                         .setTasks(1)
                         .addNodes(GangNode.newBuilder().setName("n").setSlots(1)));
+        // It only holds its node.
+        task.getGroupBuilder().clearCommand().addAllCommand(List.of("surestate-batch", "component=1", "--"));
         task.getAllocationBuilder().getClaimBuilder().addDevicesBuilder().setOrdinal(0);
         real.driver().start(task.build());
-        real.await(driver -> TaskStates.isFinal(real.report("a-1").getState())
-                || real.output("a-1", "stdout").endsWith("ready\n"));
+        real.await(driver ->
+                TaskStates.isFinal(real.report("a-1").getState()) || Files.exists(state().resolve("variables")));
         assertThat(real.report("a-1").getReason()).isEmpty();
     }
 

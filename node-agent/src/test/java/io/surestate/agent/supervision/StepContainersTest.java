@@ -11,6 +11,7 @@ import io.surestate.api.v1.TaskState;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -216,5 +217,36 @@ class StepContainersTest extends StepContainerFixture {
 
         assertThat(root.resolve("data/saved")).content().contains("entry point");
         assertNothingIsLeft();
+    }
+
+    @Test
+    void ranksGetTheVariablesOfPyTorchOrOfTheirOwnJob() throws Exception {
+        startJob("alice");
+        String print =
+                "echo $RANK $LOCAL_RANK $WORLD_SIZE $MASTER_ADDR ${MASTER_PORT:+port} omp=$OMP_NUM_THREADS $LANG $LOCAL_WORLD_SIZE $NODE_RANK $SLURM_NTASKS_PER_NODE $HYDRA_ENV $OMPI_MCA_plm";
+        List<String> common = Stream.of(
+                        "SLURM_PROCID=3",
+                        "SLURM_LOCALID=0",
+                        "SLURM_NODEID=1",
+                        "SLURM_GTIDS=3,4,5",
+                        "SLURM_STEP_NUM_TASKS=6",
+                        "SLURM_STEP_NUM_NODES=2",
+                        "LANG=C",
+                        "HYDRA_ENV=none",
+                        "RANK=9")
+                .map(variable -> "variable " + variable)
+                .toList();
+        List<String> printed = new ArrayList<>();
+
+        for (String field : List.of("variable OTHER=1", "variable PYTORCH_VERSION=2", "own-job 1")) {
+            startTiny();
+            printed.addAll(run(
+                    print,
+                    Stream.concat(common.stream(), Stream.of("first-host h", field))
+                            .toArray(String[]::new)));
+        }
+
+        assertThat(printed)
+                .containsExactly("9 omp= ^slurm", "3 0 6 h port omp=1 ^slurm", "3 0 6 h port omp= C 3 1 3 ^slurm");
     }
 }

@@ -35,6 +35,26 @@ public final class SlurmEditions {
         return edition >= THIRD;
     }
 
+    /** The first run of a job has no {@code SLURM_RESTART_COUNT}. */
+    public static boolean unsetsFirstRestartCount(int edition) {
+        return edition >= FIRST;
+    }
+
+    /** Under {@code srun --unbuffered}, the standard output of a rank is a terminal. */
+    public static boolean unbuffersThroughTerminal(int edition) {
+        return edition >= FIRST;
+    }
+
+    /** The errors of a job that is stopped get a line with the cause. */
+    public static boolean reportsStop(int edition) {
+        return edition >= SECOND;
+    }
+
+    /** srun reports a killed task with the signal's name instead of its number. */
+    public static boolean namesSignals(int edition) {
+        return edition >= SECOND;
+    }
+
     /** Returns a message unless this version knows the edition. */
     public static Optional<String> problem(String field, int edition) {
         return edition >= FIRST && edition <= NEWEST

@@ -1,5 +1,6 @@
 package io.surestate.slurm.batch;
 
+import io.surestate.api.slurm.ContainerScript;
 import io.surestate.api.v1.DeviceSharing;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Resources;
@@ -21,10 +22,6 @@ import java.util.stream.Stream;
  */
 public record ContainerJob(SlurmOptions options, Submitter submitter) {
 
-    /** This shell command takes the script's text, the interpreter's words as one argument, and the script's arguments. */
-    private static final String RUN = "f=${SURESTATE_HOSTFILE%/*/*}/.surestate-script && printf %s \"$0\" >\"$f\""
-            + " && i=$1 && shift && exec $i \"$f\" \"$@\"";
-
     /** These variables describe the submitter's machine. */
     private static final Set<String> NOT_EXPORTED = Set.of("HOME", "PATH", "TMPDIR", "SLURM_TASKS_PER_NODE");
 
@@ -35,8 +32,8 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
                     JobOption.CONTAINER_IMAGE,
                     "one node, as there is no srun in a container; give it to srun in the script for more");
         }
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", RUN, script.text(), String.join(" ", script.interpreter())));
+        List<String> command = new ArrayList<>(List.of(
+                "/bin/sh", "-c", ContainerScript.STORE_AND_RUN, script.text(), String.join(" ", script.interpreter())));
         command.addAll(arguments);
         return command;
     }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Starts a step in a job from outside it, by running {@code srun} in the job's first task through the agent's {@code surestate-join}. */
 public final class JoinedJob {
@@ -68,8 +69,25 @@ public final class JoinedJob {
             return code;
         }
         List<String> words = new ArrayList<>(List.of(StepProtocol.JOIN_PROGRAM, "srun", id));
-        words.addAll(arguments);
+        words.addAll(withoutExportedValues(arguments, options));
         return remote.run(task, words, true, options.has(JobOption.PTY));
+    }
+
+    /** Other accounts of the node can read arguments, and srun finds the values among its variables. */
+    static List<String> withoutExportedValues(List<String> arguments, SlurmOptions options) {
+        String given = options.get(JobOption.EXPORT).orElse("");
+        String names = ExportedEnvironment.items(options).stream()
+                .map(item -> item.split("=", 2)[0])
+                .collect(Collectors.joining(","));
+        List<String> words = new ArrayList<>(arguments);
+        for (int at = 0; at < words.size() - options.operands().size(); at++) {
+            if (words.get(at).equals("--export=" + given)) {
+                words.set(at, "--export=" + names);
+            } else if (words.get(at).equals("--export") && words.get(at + 1).equals(given)) {
+                words.set(at + 1, names);
+            }
+        }
+        return words;
     }
 
     private byte[] describe(SlurmOptions options, Submitter submitter) {

@@ -1,35 +1,23 @@
 # This is the main process of each task of an sbatch job, which has one task per node. The first runs the script; the others
 # hold their nodes for srun until they are stopped.
-#
-# The keys are tasks (of the whole job), unset (variables), ssctl (used if PATH has none), signal ([B:]NAME), requeue (0 or
-# 1), limits (see Step::Limits), input (a file name pattern), stream (1 if the input comes through the mode feed), and
-# component (of a heterogeneous job, whose script runs in component 0).
+# The Java class BatchPlan describes its plan.
 package Step::Batch;
 use strict;
 use warnings;
 use Config;
 use File::Path qw(remove_tree);
-use Step::Files qw(encode_fields write_file);
+use Step::Files qw(by_kind encode_fields fields_in write_file);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(PIDS_FILE TERMINAL_FILE decode_variables expand_file_name scripts_directory state_directory);
+use Step::Job qw(PIDS_FILE TERMINAL_FILE adopt_variables decode_variables local_time scripts_directory state_directory task_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
-use Step::Protocol qw(ALLOCATION_FILE HOST_FILE INTERACTIVE_PROGRAM NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
-    SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
-use Step::SlurmMode ();
-use Step::SlurmText ();
+use Step::Protocol qw(ALLOCATION_FILE BATCH_PLAN_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
+    STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
 use Step::Tree qw(listed_in);
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
-my %option;
+my $plan;
 my %started_with = %ENV;
-
-sub lines {
-    my ($path) = @_;
-    open my $file, '<', $path or return;
-    chomp(my @lines = <$file>);
-    return @lines;
-}
 
 # Returns the path of the file.
 sub store {
@@ -55,21 +43,13 @@ sub ranks {
     return map { listed_in("$state/$_/" . PIDS_FILE) } @steps;
 }
 
-# Gives these pairs of a host and its slots to a plain mpirun.
-sub write_host_files {
-    my ($name, @hosts) = @_;
-    $ENV{OMPI_MCA_orte_default_hostfile} = $ENV{PRTE_MCA_prte_default_hostfile} = store($name, map { "$_->[0] slots=$_->[1]\n" } @hosts);
-    $ENV{HYDRA_HOST_FILE} = store("$name.hydra", map { "$_->[0]:$_->[1]\n" } @hosts);
-    return;
-}
-
-# Each Slurm task is one slot, in block distribution.
+# Follows fields that describe the allocation. A plain mpirun gets each "host NAME SLOTS", in a file of this name.
 sub describe_allocation {
-    my @nodes = map { (split)[0] } lines($ENV{SURESTATE_HOSTFILE});
-    write_host_files(HOST_FILE, map { [ $nodes[$_], int($option{tasks} / @nodes) + ($_ < $option{tasks} % @nodes) ] } 0 .. $#nodes);
-    # srun must know the allocation even if the script changes these variables.
-    store(ALLOCATION_FILE, map { ($ENV{$_} // '') . "\n" } qw(SLURM_JOB_NODELIST SLURM_JOB_CPUS_PER_NODE SLURM_GPUS_ON_NODE SURESTATE_GPUS_PER_NODE));
-    return;
+    my ($name, $fields) = @_;
+    my @hosts = map { "$_\n" } @{ $fields->{host} };
+    $ENV{OMPI_MCA_orte_default_hostfile} = $ENV{PRTE_MCA_prte_default_hostfile} = store($name, map { s/ / slots=/r } @hosts);
+    $ENV{HYDRA_HOST_FILE} = store("$name.hydra", map { s/ /:/r } @hosts);
+    return adopt_variables($fields);
 }
 
 # The agent's variables and host files describe the whole job. Slurm's describe the first component, and others each one.
@@ -77,20 +57,14 @@ sub describe_components {
     open my $answer, '-|', $ENV{SSCTL}, qw(slurm srun --surestate-components) or die "sbatch: $ENV{SSCTL}: $!\n";
     chomp(my @lines = <$answer>);
     close $answer or exit 1;
-    my @hosts = map { /\Ahost (\S+) (\d+)\z/ ? [ $1, $2 ] : () } @lines;
-    /\Avariable (\w+)=(.*)/ and $ENV{$1} = $2 for @lines;
-    write_host_files('first', @hosts);
-    return;
+    return describe_allocation('first', by_kind(@lines));
 }
 
 sub prepare_environment {
-    my ($script) = @_;
-    # The shell of srun's own job would drop them, so its step decodes them. So does the command of an interactive job.
-    decode_variables() if !$ENV{ +SRUN_JOB_VARIABLE } && $script ne "#!/bin/sh\nexec " . INTERACTIVE_PROGRAM . " hold\n";
-    delete $ENV{SLURM_RESTART_COUNT} if Step::SlurmMode::unsets_first_restart_count() && !$ENV{SLURM_RESTART_COUNT};
+    decode_variables() if $plan->{decode};
     number_gpus();
     # These are resolved now, because the script may load modules that change PATH and JAVA_HOME.
-    $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), $option{ssctl} // ()) // 'ssctl';
+    $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), $plan->{ssctl}[0] // ()) // 'ssctl';
     $ENV{SURESTATE_JAVA} = executable($ENV{JAVA_HOME} ? "$ENV{JAVA_HOME}/bin/java" : (), on_path('java')) // '';
     @ENV{qw(SLURM_JOB_UID SLURM_JOB_GID SLURM_JOB_USER)} = ($<, $( + 0, $ENV{USER} // $<);
     $ENV{PATH} = "$scripts/slurm:$ENV{PATH}";
@@ -106,23 +80,10 @@ sub record_variables {
     return;
 }
 
-sub script_command {
-    my ($text, @arguments) = @_;
-    my $script = store('slurm_script', $text);
-    chmod 0700, $script;
-    my ($interpreter, $flags) = $text =~ /\A#![ \t]*(\S+)[ \t]*(.*?)[ \t]*$/m;
-    my @command = ($interpreter, length $flags ? $flags : ());
-    # The profile of a login shell resets PATH.
-    push @command, '-c', 'PATH=$SURESTATE_SCRIPTS/slurm:$PATH:$SURESTATE_SCRIPTS; . "$0"'
-        if "@command" =~ m{[/ ](?:ba|da|k|z)?sh (?:--login|-[a-z]*l[a-z]*)$};
-    return (@command, $script, @arguments);
-}
-
 sub open_input {
-    if ($option{stream}) {
+    if ($plan->{stream}) {
         open STDIN, '-|', "$scripts/" . STEP_PROGRAM, 'pump', SCRIPT_INPUT_ID or die "srun: standard input: $!\n";
-    } elsif (defined $option{input}) {
-        my $file = expand_file_name($option{input});
+    } elsif (my ($file) = @{ $plan->{input} // [] }) {
         open STDIN, '<', $file or do { warn "sbatch: --input: $file: $!\n"; exit 1 };
     }
     return;
@@ -131,7 +92,7 @@ sub open_input {
 # Delivers the warning of the time limit, which arrives as SIGUSR1 or SIGUSR2.
 sub forward_warning {
     my (@script) = @_;
-    my ($to_script, $signal) = ($option{signal} // '') =~ /^(B:)?(\w+)$/ or return;
+    my ($to_script, $signal) = ($plan->{signal}[0] // '') =~ /^(B:)?(\w+)$/ or return;
     $SIG{USR1} = $SIG{USR2} = sub { kill $signal, $to_script ? @script : ranks() };
     return;
 }
@@ -155,52 +116,51 @@ sub hold_node {
     return 0;
 }
 
+# Prints the line for the cause of the stop that the agent has marked, once.
 sub report_stop {
-    warn $_ for Step::SlurmText::take_stop_line();
-    return;
+    my %lines = map { split / /, $_, 2 } @{ $plan->{'stop-line'} // [] };
+    my ($mark) = grep { unlink task_directory() . "/$_" } sort keys %lines or return;
+    return warn $lines{$mark} =~ s/%T/local_time()/er, "\n";
 }
 
 # Returns the script's wait status.
 sub run_script {
-    my (@words) = @_;
-    prepare_environment($words[0]);
-    describe_components() if defined $option{component};
+    prepare_environment();
+    describe_components() if $plan->{component};
     record_variables();
-    my @command = script_command(@words);
+    chmod 0700, store('slurm_script', @{ $plan->{script} });
+    my @command = @{ $plan->{word} };
     my $script = fork // die "sbatch: fork: $!\n";
     if (!$script) {
         open_input();
         $ENV{SLURM_TASK_PID} = $$;
         umask oct delete $ENV{SLURM_UMASK} if ($ENV{SLURM_UMASK} // '') =~ /\A[0-7]{1,4}\z/;
-        set_limits($option{limits});
+        set_limits($plan->{limits}[0]);
         no warnings 'exec';
         exec { $command[0] } @command;
         warn "sbatch: $command[0]: $!\n";
         exit NOT_FOUND;
     }
     # A stop signals every process of the task; the script decides when it ends.
-    $SIG{TERM} = Step::SlurmMode::reports_stop() ? \&report_stop : 'IGNORE';
+    $SIG{TERM} = \&report_stop;
     forward_warning($script);
     waitpid $script, 0;
     return $?;
 }
 
 sub main {
-    my (undef, @words) = @_;
-    while ((my $word = shift(@words) // '--') ne '--') {
-        my ($key, $value) = split /=/, $word, 2;
-        $option{$key} = $value;
-    }
-    if (!($option{requeue} // 1) && $ENV{SURESTATE_ATTEMPT} > 1) {
-        warn "sbatch: the job was interrupted, and --no-requeue forbids another run\n";
+    my $file = task_directory() . '/' . BATCH_PLAN_FILE;
+    $plan = by_kind(fields_in($file));
+    if (my $refusal = unlink($file) ? $plan->{refusal}[0] : "$file: $!") {
+        warn "sbatch: $refusal\n";
         return 1;
     }
     forward_signals();
     mkdir $state, 0700;
-    describe_allocation();
-    delete @ENV{ split /,/, $option{unset} // '' };
+    describe_allocation(HOST_FILE, $plan);
+    store(ALLOCATION_FILE, @{ $plan->{allocation} });
     $ENV{SURESTATE_SCRIPTS} = $scripts;
-    my $status = $ENV{SURESTATE_INDEX} || $option{component} ? hold_node() : run_script(@words);
+    my $status = $plan->{script} ? run_script() : hold_node();
     remove_tree($state, { error => \my $ignored });
     unlink map { ($_, $_ . OLDER_COPY_SUFFIX) } map { $_ . STEP_OUTPUT_SUFFIX } $ENV{ +WATCH_VARIABLE } // ();
     if (my $signal = signal_of($status)) {

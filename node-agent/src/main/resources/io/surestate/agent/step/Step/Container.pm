@@ -8,7 +8,7 @@ package Step::Container;
 use strict;
 use warnings;
 use Fcntl qw(LOCK_EX);
-use Step::Files qw(by_kind encode_fields is_locked lock_file slurp write_file);
+use Step::Files qw(by_kind encode_fields fields_in is_locked lock_file slurp write_file);
 use Step::Job qw(state_directory step_directory);
 use Step::Process qw(pause);
 use Step::Protocol qw(STOP_FILE);
@@ -121,7 +121,7 @@ sub publish {
 
 sub config {
     my ($self) = @_;
-    return $self->{config} //= by_kind(split /\0/, slurp("$self->{directory}/config") // '');
+    return $self->{config} //= by_kind(fields_in("$self->{directory}/config"));
 }
 
 # Returns the handle whose lock keeps the container in use. The caller must hold the lock of all containers.

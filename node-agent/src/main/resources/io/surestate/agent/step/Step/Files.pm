@@ -3,11 +3,9 @@ package Step::Files;
 use strict;
 use warnings;
 use Exporter qw(import);
+use Linux qw(LOCK_EX LOCK_NB LOCK_SH);
 
-our @EXPORT_OK = qw(slurp write_file append_file touch lock_file is_locked encode_fields read_fields by_kind);
-
-# Fcntl has these too, but loading that module would slow the start of every step.
-use constant { LOCK_SH => 1, LOCK_EX => 2, LOCK_NB => 4 };
+our @EXPORT_OK = qw(slurp write_file append_file touch lock_file is_locked encode_fields read_fields fields_in by_kind);
 
 # Returns nothing if the file cannot be opened.
 sub slurp {
@@ -62,6 +60,13 @@ sub read_fields {
     local $/ = "\0";
     chomp(my @fields = <$handle>);
     return @fields;
+}
+
+# Returns none if the file cannot be opened.
+sub fields_in {
+    my ($path) = @_;
+    open my $file, '<', $path or return;
+    return read_fields($file);
 }
 
 # Returns a hash with the list of values of each kind.

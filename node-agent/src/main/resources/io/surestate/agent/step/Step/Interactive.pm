@@ -6,7 +6,7 @@ package Step::Interactive;
 use strict;
 use warnings;
 use Cwd qw(getcwd);
-use Step::Files qw(encode_fields lock_file read_fields write_file);
+use Step::Files qw(encode_fields fields_in lock_file write_file);
 use Step::Job qw(decode_variables state_directory);
 use Step::Process qw(HUNG_UP exec_failure_code exit_code_of pause);
 
@@ -20,12 +20,6 @@ sub publish {
     write_file("$state/$name.part", encode_fields(@fields)) and rename "$state/$name.part", "$state/$name"
         or die "srun: $state/$name: $!\n";
     return;
-}
-
-sub fields {
-    my ($name) = @_;
-    open my $file, '<', "$state/$name" or return;
-    return read_fields($file);
 }
 
 sub await {
@@ -43,7 +37,7 @@ sub hold {
     publish('environment', getcwd(), umask, %ENV);
     await('entered', ENTER_SECONDS) or return HUNG_UP;
     lock_session();
-    return await('end', END_SECONDS) ? (fields('end'))[0] : HUNG_UP;
+    return await('end', END_SECONDS) ? (fields_in("$state/end"))[0] : HUNG_UP;
 }
 
 sub enter {
@@ -51,7 +45,7 @@ sub enter {
     await('environment', ENTER_SECONDS) or die "srun: the job's script has not started\n";
     my $lock = lock_session();
     publish('entered');
-    my ($directory, $mask, %variables) = fields('environment');
+    my ($directory, $mask, %variables) = fields_in("$state/environment");
     %ENV = (%variables, -t STDIN ? (TERM => $ENV{TERM} // 'dumb') : ());
     decode_variables();
     chdir $directory;

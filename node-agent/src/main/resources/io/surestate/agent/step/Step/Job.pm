@@ -6,8 +6,8 @@ use Exporter qw(import);
 use Step::Files qw(append_file slurp);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
-our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory state_directory step_directory step_id log_step stop_grace_seconds
-    decode_variables expand_file_name memory_mebibytes uptime report fail refuse);
+our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory step_id log_step stop_grace_seconds
+    adopt_variables local_time decode_variables expand_file_name memory_mebibytes uptime report fail refuse);
 
 # This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
 use constant PIDS_FILE => 'pids';
@@ -19,6 +19,10 @@ my $STATE = ($ENV{SURESTATE_HOSTFILE} // '') =~ s{[^/]+/[^/]+\z}{STATE_DIRECTORY
 # Returns the directory with the programs and modules of this version.
 sub scripts_directory {
     return __FILE__ =~ s{/Step/Job[.]pm\z}{}r;
+}
+
+sub task_directory {
+    return $STATE =~ s{/[^/]*\z}{}r;
 }
 
 # Returns the directory in which the job's programs on this node keep their files.
@@ -42,6 +46,19 @@ sub log_step {
     my ($kind, $number, @values) = @_;
     append_file("$STATE/../" . STEP_LOG_FILE, join(' ', $kind, $number, time, @values) . "\n");
     return;
+}
+
+# Takes fields by kind, and follows "unset" and "variable".
+sub adopt_variables {
+    my ($fields) = @_;
+    delete @ENV{ @{ $fields->{unset} // [] } };
+    /\A([^=]+)=(.*)\z/s and $ENV{$1} = $2 for @{ $fields->{variable} // [] };
+    return;
+}
+
+sub local_time {
+    my ($seconds, $minute, $hour, $day, $month, $year) = localtime;
+    return sprintf '%d-%02d-%02dT%02d:%02d:%02d', $year + 1900, $month + 1, $day, $hour, $minute, $seconds;
 }
 
 # Restores the variables whose names a job cannot store, such as those of exported Bash functions.

@@ -6,7 +6,7 @@ package Step::Join;
 use strict;
 use warnings;
 use Step::Files qw(by_kind encode_fields read_fields slurp write_file);
-use Step::Job qw(decode_variables fail report scripts_directory state_directory);
+use Step::Job qw(adopt_variables decode_variables fail report scripts_directory state_directory);
 use Step::Process qw(POLL_SECONDS exit_code_of pause);
 use Step::Protocol qw(SIGNAL_BASE VARIABLES_FILE);
 
@@ -31,8 +31,7 @@ sub prepare {
 
 sub adopt {
     my ($fields) = @_;
-    delete @ENV{ @{ $fields->{unset} // [] } };
-    /\A([^=]+)=(.*)\z/s and $ENV{$1} = $2 for @{ $fields->{variable} // [] };
+    adopt_variables($fields);
     decode_variables();
     umask oct for @{ $fields->{umask} // [] };
     for my $folder (@{ $fields->{folder} // [] }) {

@@ -2,22 +2,23 @@
 package Step::Launcher;
 use strict;
 use warnings;
-use Step::Files qw(by_kind);
+use Step::Files qw(by_kind fields_in);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(decode_variables fail scripts_directory);
+use Step::Job qw(decode_variables fail scripts_directory task_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(exec_failure exec_failure_code reset_signals);
-use Step::Protocol qw(INPUT_FILE PLAN_FILE);
+use Step::Protocol qw(INPUT_FILE PLAN_FILE STEP_FIELDS_FILE);
+use Syscalls qw(parent_of);
 
 my ($OF_PLUGINS, $BOUND) = map { $ENV{$_} // '' } qw(SURESTATE_PLUGIN_VARIABLES SURESTATE_BOUND_VARIABLES);
 my $DEVICES = qr/^(?:(?:CUDA|NVIDIA|ROCR|ASCEND|ASCEND_RT)_VISIBLE_DEVICES|$BOUND)$/;
 # These variables describe this node's task, so the values from srun's node would be wrong.
 my $OWN = qr/$DEVICES|^(?:$OF_PLUGINS)$|^(?:SURESTATE_(?!JAVA$)|CUDA_MPS_|SLURMD_NODENAME$|SLURM_(?:[CG]PUS_ON_NODE|JOB_GPUS|TOPOLOGY_ADDR\w*)$)/;
 
-# Reads the plan and deletes it, since it holds the job's variables.
+# Reads the plan and deletes it, since it holds the job's variables. The agent adds the fields that all steps of a task have.
 sub new {
     my ($class, $directory) = @_;
-    my @parts = ([]);
+    my @parts = ([ fields_in(task_directory() . '/' . STEP_FIELDS_FILE) ]);
     for my $field (split /\0/, $directory->load(PLAN_FILE)) {
         push @parts, [] if $field =~ /\Arank /;
         push @{ $parts[-1] }, $field;
@@ -92,7 +93,7 @@ sub set_environment {
     localize_rank_table(\%given);
     $given{CUDA_DEVICE_ORDER} = 'PCI_BUS_ID' if $self->{renumbered};
     %ENV = (%given, %own, SURESTATE_SCRIPTS => $scripts, SURESTATE_STEP => $self->{directory}->id, SLURM_TASK_PID => $$);
-    $ENV{PATH} = "$scripts/slurm:$ENV{PATH}:$scripts" if index($ENV{PATH} //= '/usr/bin:/bin', "$scripts/slurm") < 0;
+    $ENV{PATH} = "$scripts/slurm:$ENV{PATH}:$scripts:" . parent_of($scripts) if index($ENV{PATH} //= '/usr/bin:/bin', "$scripts/slurm") < 0;
     decode_variables();
     $ENV{SLURM_STEP_GPUS} = $ENV{SLURM_JOB_GPUS} if defined $ENV{SLURM_JOB_GPUS};
     for my $name ($rank->{gpu} ? grep { /$DEVICES|\ASLURM_STEP_GPUS\z/ } keys %ENV : ()) {

@@ -2,22 +2,18 @@
 package Step::Limits;
 use strict;
 use warnings;
-use Config;
 use Exporter qw(import);
+use Syscalls qw(number_of);
 
 our @EXPORT_OK = qw(set_limits);
-
-# The numbers are those of asm-generic/resource.h.
-my %RESOURCES = (CPU => 0, FSIZE => 1, DATA => 2, STACK => 3, CORE => 4, RSS => 5, NPROC => 6, NOFILE => 7, MEMLOCK => 8, AS => 9);
-my %PRLIMIT = (x86_64 => 302, aarch64 => 261);
 
 # Sets soft limits, each at most to this node's hard limit. Items are NAME:VALUE, with ! after those that the user named.
 sub set_limits {
     my ($items) = @_;
-    my $call = $PRLIMIT{ (split /-/, $Config{archname})[0] };
+    my $call = eval { number_of('prlimit64') };
     for (split /,/, $items // '') {
         my ($name, $value, $named) = /\A([A-Z]+):(\d+|unlimited)(!?)\z/ or next;
-        my $resource = $RESOURCES{$name} // next;
+        my $resource = (Linux->can("RLIMIT_$name") or next)->();
         my $wanted = $value eq 'unlimited' ? ~0 : $value;
         my $limits = "\0" x 16;
         my $known = $call && syscall($call, 0, $resource, 0, $limits) == 0;

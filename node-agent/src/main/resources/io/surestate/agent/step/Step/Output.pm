@@ -6,7 +6,6 @@ use Step::Files qw(append_file touch);
 use Step::Job qw(fail state_directory);
 use Step::Process qw(READ_BYTES ready);
 use Step::Protocol qw(COPY_BYTES_MAX OLDER_COPY_SUFFIX PRINTED_FILE STEP_OUTPUT_SUFFIX WATCH_VARIABLE);
-use Step::SlurmMode ();
 
 use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, UNFINISHED_BYTES_MAX => 1024, EINTR => 4, EIO => 5, EAGAIN => 11, EPIPE => 32 };
 # A pseudo terminal holds at most so much, and this request of fcntl(2) tells how much a pipe does.
@@ -15,10 +14,10 @@ use constant { TERMINAL_BYTES => 1 << 17, F_GETPIPE_SZ => 1032 };
 # A PMI server, if there is one, is served in the same wait and sees the ranks' errors. $on_stall is called about once a second
 # while a reader takes nothing.
 sub new {
-    my ($class, $pmi, $unbuffered, $on_stall) = @_;
-    my $on_terminal = $unbuffered && Step::SlurmMode::unbuffers_through_terminal();
+    my ($class, $pmi, $plan, $on_stall) = @_;
+    my $on_terminal = $plan->{unbuffered} && $plan->{'unbuffer-on-terminal'};
     require Step::Pty if $on_terminal;
-    return bless { pmi => $pmi, unbuffered => $unbuffered, on_terminal => $on_terminal, streams => [], printed_at => 0,
+    return bless { pmi => $pmi, unbuffered => $plan->{unbuffered}, on_terminal => $on_terminal, streams => [], printed_at => 0,
         on_stall => $on_stall, messages => [], exit_poll_seconds => 0 }, $class;
 }
 

@@ -3,6 +3,7 @@ package Step::Process;
 use strict;
 use warnings;
 use Exporter qw(import);
+use Linux qw(WNOHANG);
 use Step::Protocol qw(NOT_FOUND SIGNAL_BASE);
 
 our @EXPORT_OK = qw(BROKEN_PIPE HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECONDS READ_BYTES WNOHANG
@@ -10,8 +11,6 @@ our @EXPORT_OK = qw(BROKEN_PIPE HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECON
 
 use constant { HUNG_UP => SIGNAL_BASE + 1, INTERRUPTED => SIGNAL_BASE + 2, KILLED => SIGNAL_BASE + 9, TERMINATED => SIGNAL_BASE + 15 };
 use constant { BROKEN_PIPE => SIGNAL_BASE + 13, NOT_EXECUTABLE => 126, POLL_SECONDS => 0.1, READ_BYTES => 65536 };
-# POSIX has this constant of linux/wait.h too, but loading that module would slow the start of every step.
-use constant WNOHANG => 1;
 
 # Returns 0 for the wait status of a process that exited.
 sub signal_of {

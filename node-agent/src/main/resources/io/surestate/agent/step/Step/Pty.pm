@@ -3,10 +3,8 @@ package Step::Pty;
 use strict;
 use warnings;
 use Fcntl qw(O_NOCTTY O_RDWR);
+use Linux qw(TIOCGPTN TIOCSPTLCK);
 use POSIX qw(OPOST TCSANOW);
-
-# These requests are the same on x86-64 and ARM64.
-use constant { TIOCGPTN => 0x80045430, TIOCSPTLCK => 0x40045431 };
 
 # Returns the end to read and the end to write, which passes all bytes as they are; nothing if the node has no terminals.
 sub open_pair {

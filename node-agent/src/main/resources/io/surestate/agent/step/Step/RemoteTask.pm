@@ -10,7 +10,7 @@ use Step::Park ();
 use Step::Process qw(READ_BYTES);
 use Step::Protocol qw(PLAN_FILE RELAY_ERROR RELAY_EXIT RELAY_STOP SIGNAL_BASE STOP_FILE);
 use Step::Relay ();
-use Syscalls ();
+use Syscalls qw(number_of);
 
 use constant { MSG_NOSIGNAL => 0x4000, POLLHUP => 0x10, HEADER_BYTES => 5, RECONNECTIONS_MAX => 3, BROKEN_PIPE => SIGNAL_BASE + 13 };
 # srun waits so long for the writer of its input to finish, and for more output before it parks.

@@ -2,21 +2,19 @@
 package Step::Supervisor;
 use strict;
 use warnings;
+use Linux qw(PR_SET_CHILD_SUBREAPER PR_SET_PDEATHSIG SIGKILL);
 use Step::Control;
 use Step::Files qw(write_file);
-use Step::Job qw(PIDS_FILE fail log_step report stop_grace_seconds);
+use Step::Job qw(PIDS_FILE fail local_time log_step report stop_grace_seconds);
 use Step::Launcher;
 use Step::Output;
 use Step::Process qw(BROKEN_PIPE POLL_SECONDS TERMINATED WNOHANG exit_code_of pause reset_signals signal_of);
 use Step::Protocol qw(INPUT_FILE RUNNING_FILE);
-use Step::SlurmMode ();
-use Step::SlurmText ();
 use Step::Tree qw(descendants identity_of);
-use Syscalls qw(PR_SET_CHILD_SUBREAPER PR_SET_PDEATHSIG try_call);
+use Syscalls qw(try_call);
 
 # In a stop of the job, srun gets its signal up to so much earlier than this process.
 use constant JOB_STOP_LEAD_SECONDS => 3 * POLL_SECONDS;
-use constant SIGKILL => 9;
 
 # This is the pid of the supervisor while it runs. If it fails, as on the output file of a later rank, it leaves no rank behind.
 my $supervising = 0;
@@ -117,8 +115,7 @@ sub obey {
 # Tools look for these words of Slurm in a job's output.
 sub report_cancellation {
     my ($self, $cause) = @_;
-    my ($seconds, $minute, $hour, $day, $month, $year) = localtime;
-    my $time = sprintf '%d-%02d-%02dT%02d:%02d:%02d', $year + 1900, $month + 1, $day, $hour, $minute, $seconds;
+    my $time = local_time();
     warn 'srun: error: *** STEP ' . $self->slurm_id . " ON $ENV{SURESTATE_NODE} CANCELLED AT $time$cause ***\n";
     return;
 }
@@ -213,7 +210,7 @@ sub start_helpers {
         require Step::Pmi;
         $self->{pmi} = Step::Pmi->new($plan, scalar @ranks);
     }
-    $self->{output} = Step::Output->new($self->{pmi}, $plan->{unbuffered}, sub { $self->watch });
+    $self->{output} = Step::Output->new($self->{pmi}, $plan, sub { $self->watch });
     for my $epilog (@{ $plan->{'task-epilog'} // [] }) {
         require Step::Hooks;
         $self->{epilogs} = Step::Hooks->new($epilog);
@@ -292,11 +289,6 @@ sub reap {
     return;
 }
 
-sub describe_signal {
-    my ($number) = @_;
-    return Step::SlurmMode::names_signals() && Step::SlurmText::signal_name($number) || "Killed by signal $number";
-}
-
 sub rank_ended {
     my ($self, $number, $status) = @_;
     my ($code, $signal) = (exit_code_of($status), signal_of($status));
@@ -304,7 +296,7 @@ sub rank_ended {
     my $keeps_cause = $self->{kill_at} && $self->{exit_code};
     $self->{exit_code} = $code if $code > $self->{exit_code} && !$keeps_cause;
     $self->{deadlines}{'--wait'} //= time + $_ for @{ $self->{plan}{wait} // [] };
-    report(error => "task $number: " . ($signal ? describe_signal($signal) : "Exited with exit code $code")) if $status && !$self->{pipe_broken};
+    report(error => "task $number: " . ($signal ? $self->{plan}{"signal-$signal"}[0] // "Killed by signal $signal" : "Exited with exit code $code")) if $status && !$self->{pipe_broken};
     $self->{pmi}->rank_ended($number, $code) if $self->{pmi} && !$self->were_ranks_terminated;
     $self->{open_mpi}->rank_ended($number, $code) if $self->{open_mpi};
     $self->start_epilog($number) if $self->{epilogs};

@@ -1,29 +1,23 @@
 # Keeps the container that was started for a step in use, and moves the step's ranks into it. Methods die with a message
-# on failure.
+# on failure. The Java class ContainerStepFields has the rules for variables and confinement.
 package Step::Container::Entry;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFD O_RDONLY);
+use Linux qw(CAP_WAKE_ALARM PR_CAPBSET_DROP PR_SET_NO_NEW_PRIVS SECCOMP_FILTER_FLAG_SPEC_ALLOW SECCOMP_SET_MODE_FILTER);
 use Step::Container;
-use Step::Container::Confine;
 use Step::Container::Helper;
 use Step::Container::Save;
 use Step::Container::Setup;
-use Step::Job qw(report state_directory);
+use Step::Files qw(slurp);
+use Step::Job qw(report task_directory);
 use Step::Process qw(exit_code_of);
-use Syscalls;
-
-my $OF_PLUGINS = $ENV{SURESTATE_PLUGIN_VARIABLES} // '';
-# An image cannot replace these.
-my $RESERVED = qr/\A(?:SLURMD?_|SURESTATE_|CUDA_MPS_|PMI_(?:FD|RANK|SIZE)\z|(?:PMIX_NAMESPACE|$OF_PLUGINS)\z)|_VISIBLE_DEVICES\z/;
-# The profile and the entry point see only these of the step's variables, beside those that --container-env names.
-my $FOR_SETUP = qr/$RESERVED|\A(?:HOME|USER|LOGNAME|TERM)\z/;
-# These make mpirun start daemons with a program that is not in the image.
-my $HOST_LAUNCHER = qr/\A(?:(?:OMPI|PRTE)_MCA_(?:plm(?:_[rs]sh_agent)?|[op]rte_default_hostfile)|HYDRA_(?:LAUNCHER(?:_EXEC)?|HOST_FILE|ENV))\z/;
+use Syscalls qw(call enter_namespace open_path);
 
 # The container runs until leave is called, or until this process ends.
 sub new {
     my ($class, $directory, $plan) = @_;
+    $plan->{'reserved-names'} or die "the agent's rules for containers are missing from the task's directory\n";
     my $lock = Step::Container::lock_all();
     my $container = Step::Container->of_step($directory->id);
     my $use = $container->begin_step;
@@ -89,7 +83,7 @@ sub set_up {
     my ($self, %step) = @_;
     my ($plan, $shell) = ($self->{plan}, $self->config->{shell}[0]);
     my %kept = map { $_ => 1 } @{ $plan->{'container-env'} // [] };
-    my %given = map { $_ => $step{$_} } grep { $kept{$_} || /$FOR_SETUP/ } keys %step;
+    my %given = map { $_ => $step{$_} } grep { $kept{$_} || /$plan->{'set-up-names'}[0]/ } keys %step;
     if ($shell && $self->config->{profile} && !$plan->{confined}) {
         eval { $self->run_once(\%given, Step::Container::Setup::through_profile($shell)); 1 } or $self->{helper}->is_stopped
             or report(warning => '/etc/profile of image ' . $self->image . ' ' . $@ =~ s/\n\z//r);
@@ -118,24 +112,24 @@ sub run_once {
     return;
 }
 
-# With pyxis, images that have PyTorch get its variables. So does each task of an srun outside a job, as other tasks do.
+# A rule is "unset PATTERN", "set NAME VALUE" or "default NAME VALUE". A value of $KEY is taken from %known, if that has it.
+sub follow_rules {
+    my ($rules, %known) = @_;
+    for my $rule (@{$rules}) {
+        my ($action, $name, $value) = split / /, $rule;
+        delete @ENV{ grep { /$name/ } keys %ENV } if $action eq 'unset';
+        $value = $known{$value} if $value && $value =~ s/\A\$//;
+        $ENV{$name} = $value if defined $value && ($action eq 'set' || !defined $ENV{$name});
+    }
+    return;
+}
+
 sub set_rank_variables {
     my ($self, $plan) = @_;
     return if !defined $ENV{SLURM_PROCID} || !$plan->{'own-job'} && !defined $ENV{PYTORCH_VERSION};
-    my %default = map { split /=/, $_, 2 } @{ $self->config->{default} // [] };
-    my ($rank, $tasks, $nodes) = @ENV{qw(SLURM_PROCID SLURM_STEP_NUM_TASKS SLURM_STEP_NUM_NODES)};
-    my %usual = (WORLD_SIZE => $tasks, MASTER_ADDR => $plan->{'first-host'}[0], MASTER_PORT => $default{MASTER_PORT});
-    @ENV{qw(RANK LOCAL_RANK)} = ($rank, $ENV{SLURM_LOCALID});
-    if ($plan->{'own-job'}) {
-        my $local_tasks = 1 + $ENV{SLURM_GTIDS} =~ tr/,//;
-        @ENV{qw(SURESTATE_INDEX JOB_COMPLETION_INDEX SURESTATE_COUNT)} = ($rank, $rank, $tasks);
-        %usual = (%default, %usual, LOCAL_WORLD_SIZE => $local_tasks, GROUP_WORLD_SIZE => $nodes, SLURM_CPUS_PER_TASK => 1,
-            (map { $_ => $ENV{SLURM_NODEID} } qw(NODE_RANK GROUP_RANK)), $tasks % $nodes ? () : (SLURM_NTASKS_PER_NODE => $local_tasks));
-    } elsif ($tasks > $nodes) {
-        $usual{OMP_NUM_THREADS} = 1;
-    }
-    $ENV{$_} //= $usual{$_} for grep { defined $usual{$_} } keys %usual;
-    return;
+    my ($tasks, $nodes, $local_tasks) = (@ENV{qw(SLURM_STEP_NUM_TASKS SLURM_STEP_NUM_NODES)}, 1 + $ENV{SLURM_GTIDS} =~ tr/,//);
+    return follow_rules($plan->{ $plan->{'own-job'} ? 'own-job-rank' : 'pytorch-rank' }, %ENV, first_host => $plan->{'first-host'}[0],
+        local_tasks => $local_tasks, $tasks % $nodes ? () : (even_tasks => $local_tasks), $tasks > $nodes ? (shares_nodes => 1) : ());
 }
 
 sub is_usable {
@@ -150,11 +144,9 @@ sub set_image_variables {
     my %kept = map { $_ => $ENV{$_} } grep { defined $ENV{$_} } @{ $plan->{'container-env'} // [] };
     my $assign = sub {
         my ($name, $value) = @_;
-        $ENV{$name} = $value if !defined $kept{$name} && ($name !~ $RESERVED || !defined $ENV{$name});
+        $ENV{$name} = $value if !defined $kept{$name} && ($name !~ $plan->{'reserved-names'}[0] || !defined $ENV{$name});
     };
-    delete @ENV{ grep { /$HOST_LAUNCHER/ } keys %ENV };
-    delete @ENV{qw(LANG LANGUAGE LC_ALL)} if !$plan->{'own-job'};
-    @ENV{qw(PATH OMPI_MCA_plm PRTE_MCA_plm)} = (Step::Container::SYSTEM_PATH, '^slurm', '^slurm');
+    follow_rules($plan->{ $plan->{'own-job'} ? 'own-job-base' : 'step-base' });
     @ENV{ keys %kept } = values %kept;
     $assign->(split /=/, $_, 2) for @{ $self->config->{variable} // [] };
     $assign->($_, $self->{set_up}{$_}) for keys %{ $self->{set_up} };
@@ -169,14 +161,20 @@ sub set_image_variables {
 
 sub set_usable_directories {
     my ($self) = @_;
-    $ENV{HOME} = parent_of(state_directory()) if !$self->{keeps_home} && !is_usable($ENV{HOME});
+    $ENV{HOME} = task_directory() if !$self->{keeps_home} && !is_usable($ENV{HOME});
     delete $ENV{TMPDIR} if !is_usable($ENV{TMPDIR});
     return;
 }
 
+sub install_filter {
+    my ($flags, $digits) = @_;
+    my $program = pack 'H*', $digits;
+    return call(seccomp => SECCOMP_SET_MODE_FILTER, $flags, pack 'S x6 P', length($program) / 8, $program);
+}
+
 sub join_namespaces {
     my ($self) = @_;
-    my ($confined, $own_account) = ($self->{plan}{confined}, $>);
+    my ($plan, $confined, $own_account) = ($self->{plan}, $self->{plan}{confined}, $>);
     enter_namespace($_) for @{ $self->{namespaces} };
     # Ascend's driver numbers a container's chips from 0, except for a process with all capabilities.
     if (my @chips = sort { $a <=> $b } @{ $self->config->{chip} // [] }) {
@@ -184,9 +182,13 @@ sub join_namespaces {
         $ENV{ASCEND_RT_VISIBLE_DEVICES} = join ',', map { $number{$_} // () } split /,/, $ENV{ASCEND_VISIBLE_DEVICES} // '';
         call(prctl => PR_CAPBSET_DROP, CAP_WAKE_ALARM, 0, 0, 0);
     }
-    Step::Container::Confine::fake_id_changes() if $own_account && (!$confined || $self->config->{'remap-root'});
-    Step::Container::Confine::apply() if $confined;
-    return;
+    # Before Linux 5.16, a filter without this flag slows the program with mitigations.
+    install_filter(SECCOMP_FILTER_FLAG_SPEC_ALLOW, $plan->{'id-filter'}[0]) if $own_account && (!$confined || $self->config->{'remap-root'});
+    return if !$confined;
+    # The capabilities are lost with the next exec.
+    call(prctl => PR_CAPBSET_DROP, $_, 0, 0, 0) for grep { !($plan->{capabilities}[0] >> $_ & 1) } 0 .. slurp('/proc/sys/kernel/cap_last_cap');
+    call(prctl => PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    return install_filter(0, $plan->{'confining-filter'}[0]);
 }
 
 # Moves this process into the container, with its variables and directory. Returns the words that run a command there.

@@ -4,6 +4,7 @@
 package Step::Container::Monitor;
 use strict;
 use warnings;
+use Linux qw(PR_SET_CHILD_SUBREAPER);
 use POSIX ();
 use Step::Container;
 use Step::Container::Rootfs;
@@ -11,7 +12,7 @@ use Step::Files qw(encode_fields read_fields);
 use Step::Job qw(scripts_directory);
 use Step::Process qw(POLL_SECONDS pause);
 use Step::Tree qw(all_processes);
-use Syscalls;
+use Syscalls qw(call parent_of);
 
 use constant KILL_POLLS => 250;
 

@@ -6,15 +6,16 @@ package Step::Container::Rootfs;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFD O_NONBLOCK O_RDONLY O_RDWR);
+use Linux qw(CLONE_NEWCGROUP CLONE_NEWNS CLONE_NEWUSER MNT_DETACH MS_BIND MS_NODEV MS_NOEXEC MS_NOSUID MS_PRIVATE MS_RDONLY MS_REC O_PATH);
 use POSIX ();
 use Step::Container;
 use Step::Container::Accounts;
 use Step::Files qw(by_kind slurp);
 use Step::Process qw(WNOHANG pause);
 use Step::Protocol qw(NOT_FOUND);
-use Syscalls;
+use Syscalls qw(call make_absent make_directories mount_new open_path parent_of path_of remount restrict_mount try_call unshare_mounts);
 
-use constant { LINKS_MAX => 40, FILE_BYTES_MAX => 1 << 20, SUPERBLOCK_BYTES => 96, MOUNT_POLLS => 6000, POLL_SECONDS => 0.005, MNT_DETACH => 2 };
+use constant { LINKS_MAX => 40, FILE_BYTES_MAX => 1 << 20, SUPERBLOCK_BYTES => 96, MOUNT_POLLS => 6000, POLL_SECONDS => 0.005 };
 use constant UNCOMPRESSED => 0x8000;
 
 my $NAMESPACES_ADVICE = '(expected: a node that permits user namespaces; see docs/use/container-steps.md)';
@@ -32,11 +33,6 @@ sub write_file {
     my ($path, $text) = @_;
     Step::Files::write_file($path, $text) or die "$path: $!\n";
     return;
-}
-
-sub path_of {
-    my ($handle) = @_;
-    return '/proc/self/fd/' . fileno $handle;
 }
 
 # Checks the superblock of squashfs 4: the magic number, the version at byte 28 and the length at byte 40.
@@ -186,20 +182,13 @@ sub listed_mounts {
     return map { [ $fields->{source}[$_], $fields->{target}[$_], $fields->{flags}[$_] ] } 0 .. $#{ $fields->{source} // [] };
 }
 
-# As in a task's container, what changes the host is read-only, and what exposes it is empty.
-sub masks {
-    my @unchanged = ('/sys', map { "/proc/$_" } qw(bus fs irq sys sysrq-trigger));
-    my @hidden = ('/sys/firmware', map { "/proc/$_" } qw(acpi kcore keys latency_stats sched_debug scsi timer_list timer_stats));
-    return (map { [ $_, $_, 'ro' ] } grep { -e } @unchanged), map { -d $_ ? [ tmpfs => $_, 'ro' ] : [ '/dev/null', $_, '' ] } grep { -e } @hidden;
-}
-
 # Each is a source, a target and flags. Later ones cover earlier ones.
 sub all_mounts {
     my ($task_directory, $request, $description) = @_;
     my @mps = grep { defined } $ENV{CUDA_MPS_PIPE_DIRECTORY};
     return (
         (map { [ $_, $_, '' ] } qw(/proc /sys /dev)),
-        $request->{confined} ? masks() : (),
+        (grep { -e $_->[1] } map { [ split / /, $_, 3 ] } $request->{confined} ? @{ $description->{mask} } : ()),
         cgroup_mounts(),
         # Others have the job's /dev/shm. So do the clients of MPS, which share memory with its server.
         (map { [ tmpfs => $_, 'mode=1777' ] } $request->{confined} && !@mps ? '/dev/shm' : (), $request->{'read-only'} ? qw(/tmp /run) : ()),
@@ -239,7 +228,7 @@ sub mount_one {
 sub unmount {
     my ($root, $path, $may_fail) = @_;
     my $target = $root . (resolve($root, $path) || die "mount target $path: the root directory\n");
-    eval { call(umount2 => $target, MNT_DETACH); 1 } or $may_fail or die "cannot unmount $path: $!\n";
+    try_call(umount2 => $target, MNT_DETACH) or $may_fail or die "cannot unmount $path: $!\n";
     return;
 }
 

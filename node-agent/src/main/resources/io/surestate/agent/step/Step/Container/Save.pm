@@ -6,7 +6,7 @@ use warnings;
 use Fcntl qw(O_RDONLY);
 use Step::Container;
 use Step::Files qw(slurp write_file);
-use Syscalls;
+use Syscalls qw(enter_namespace open_path parent_of);
 
 # As under enroot, the data stay uncompressed. Without a limit, mksquashfs would take a quarter of the node's memory.
 my @OPTIONS = qw(-all-root -noappend -no-progress -no-recovery -exit-on-error -no-xattrs -noD -noF -mem 128M -processors 2);

@@ -7,9 +7,9 @@ use Step::Container;
 use Step::Container::Monitor;
 use Step::Container::Rootfs;
 use Step::Container::Save;
-use Step::Files qw(by_kind read_fields);
-use Step::Job qw(report state_directory);
-use Step::Protocol qw(NEEDS_IMAGE PULLING WILL_SAVE);
+use Step::Files qw(by_kind fields_in read_fields);
+use Step::Job qw(report state_directory task_directory);
+use Step::Protocol qw(NEEDS_IMAGE PULLING STEP_FIELDS_FILE WILL_SAVE);
 
 sub main {
     my (undef, $step, @fields) = @_;
@@ -27,7 +27,7 @@ sub main {
 sub read_description {
     my $descriptor = delete $ENV{SURESTATE_CONTAINER_FD} // die "the request for an image was lost (expected: servers of version 0.4.0 or newer)\n";
     open my $file, '<&=', $descriptor or die "descriptor $descriptor: $!\n";
-    return by_kind(read_fields($file));
+    return by_kind(read_fields($file), fields_in(task_directory() . '/' . STEP_FIELDS_FILE));
 }
 
 sub start {
@@ -75,8 +75,7 @@ sub create {
         $container->remove_step;
         die "image $image: ", by_kind(@started)->{error}[0] // 'its container was killed', "\n";
     }
-    my @ports = map { "default $_=$ENV{$_}" } grep { defined $ENV{$_} } qw(MASTER_PORT JAX_COORDINATOR_ADDRESS);
-    $container->publish($request, defined $request->{name}[0], @started, @ports);
+    $container->publish($request, defined $request->{name}[0], @started);
     return 0;
 }
 

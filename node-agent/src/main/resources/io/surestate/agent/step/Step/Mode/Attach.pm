@@ -4,11 +4,12 @@ package Step::Mode::Attach;
 use strict;
 use warnings;
 use Fcntl qw(LOCK_EX LOCK_NB LOCK_SH LOCK_UN O_CREAT O_RDWR S_IFIFO);
+use Linux qw(AT_FDCWD);
 use Step::Job qw(fail);
 use Step::Process qw(KILLED POLL_SECONDS READ_BYTES TERMINATED pause read_input ready);
 use Step::Protocol qw(CHUNKS_MARKER INPUT_FILE PLAN_FILE);
 use Step::Supervisor;
-use Syscalls qw(AT_FDCWD call try_call);
+use Syscalls qw(call try_call);
 
 use constant { JOB_STOP_POLLS => 50, SHORT_POLLS => 50, SHORT_POLL_SECONDS => 0.002 };
 

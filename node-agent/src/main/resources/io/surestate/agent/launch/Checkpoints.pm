@@ -3,8 +3,8 @@ package Checkpoints;
 use strict;
 use warnings;
 use Fcntl qw(O_DIRECTORY O_NOFOLLOW);
-
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{sandbox.pl}r); Syscalls->import }
+use Sandbox;
+use Syscalls qw(make_directories open_path parent_of);
 
 my %uid_by_directory;
 
@@ -24,9 +24,10 @@ sub create_own {
     my ($path, $squashed_mode) = @_;
     my $created = !lstat($path) && (mkdir $path, 0711 or $!{EEXIST} or die "$path: $!\n");
     my ($mode, $owner) = (lstat $path)[ 2, 4 ];
-    -d _ && ($owner == $> || $owner == uid_in($path)) or die "$path: not a directory that the agent owns\n";
+    die "$path: not a directory that the agent owns\n" if !-d _ || $owner != $> && $owner != uid_in($path);
     my $wanted = $owner == $> ? 0711 : $squashed_mode;
     chmod $wanted, $path if ($created || $owner != $>) && ($mode & 07777) != $wanted;
+    return;
 }
 
 # Creates CHECKPOINT_DIR/tenants/TENANT. A squashed root cannot give directories away, so accounts then create their own in it.
@@ -43,12 +44,14 @@ sub give_to {
     my ($uid, $gid) = split ' ', $ids;
     return if ((lstat $path)[4] // -1) == $uid;
     chown $uid, $gid, open_path($path, O_DIRECTORY | O_NOFOLLOW) or die "chown $path: $!\n";
+    return;
 }
 
 sub enter {
     my ($path) = @_;
     make_directories($path);
     chdir $path or die "$path: $!\n";
+    return;
 }
 
 # Creates and enters JOB/GROUP/INDEX below the current directory, which is $base. It follows no link that a job has left.
@@ -61,6 +64,7 @@ sub enter_member {
         (stat $handle)[4] == $> or die "$base: owned by another account\n";
         chdir $handle or die "$base: $!\n";
     }
+    return;
 }
 
 # Each creates and enters the directory of a member. Only in its own directory, or for an anonymous job, does root help the account.
@@ -92,11 +96,13 @@ sub set_aside {
         next if $step !~ /\A[1-9][0-9]{0,17}\z/ || $step <= $resume_step;
         rename $step, ".stale-$step-before-attempt-$attempt" or die "$path/$step: $!\n";
     }
+    return;
 }
 
 # Prepares BASE/MEMBER for an attempt. This process carries the task's token, so whoever marks the task later also kills it.
 sub prepare {
-    my ($base, $member, $creator, $ids, $resume_step, $attempt, $task_directory) = @_;
+    my ($base, $member, $creator, $ids, @of_attempt) = @_;
+    my ($resume_step, $attempt, $task_directory) = @of_attempt;
     $CREATORS{$creator}->($ids, $base, $member);
     die "the task was stopped\n" if grep { -e "$task_directory/$_" } qw(stop fenced);
     Sandbox::as_account($ids, sub { set_aside("$base/$member", $resume_step, $attempt) });

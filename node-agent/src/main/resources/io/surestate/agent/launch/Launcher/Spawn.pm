@@ -3,9 +3,8 @@ package Launcher::Spawn;
 use strict;
 use warnings;
 use Fcntl qw(O_APPEND O_CREAT O_EXCL O_WRONLY);
-
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-common.pl}r); Launcher::Common->import(qw(note)) }
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-task.pl}r); Launcher::Task->import(qw(launch process_line)) }
+use Launcher::Common qw(note);
+use Launcher::Task qw(launch process_line);
 
 use constant {
     READ_BYTES => 65536,
@@ -31,9 +30,9 @@ sub serve {
     my $me = process_line('launcher');
     while (sysread $tasks, my $line, LINE_BYTES) {
         my ($task, $claim) = split ' ', $line or last;
-        if (chdir "$directory/$task" and sysopen my $record, $claim, O_WRONLY | O_APPEND) {
-            note($record, $me);
-            launch($record, $part_bytes);
+        if (chdir "$directory/$task" and sysopen my $record_file, $claim, O_WRONLY | O_APPEND) {
+            note($record_file, $me);
+            launch($record_file, $part_bytes);
             # An agent that marks the directory to end this process sees that the task is done, or else this process sees the mark.
             last if -e 'abandoned';
         }
@@ -54,10 +53,10 @@ sub spawn {
     pipe my $freed, my $free or die "pipe: $!\n";
     my ($input, $waiting, $quiet) = ('', 0, 1);
     my $launcher = sub {
-        my $launcher;
+        my $child;
         # A failed fork may succeed soon.
-        sleep 1 until defined($launcher = fork);
-        if (!$launcher) {
+        sleep 1 until defined($child = fork);
+        if (!$child) {
             close $_ for $give, $freed;
             serve($directory, $part_bytes, $tasks, $free);
         }
@@ -80,7 +79,7 @@ sub spawn {
         while ($input =~ s/\A(.*)\n//) {
             my ($task, $claim) = split ' ', $1;
             # Creating this name decides the race: an agent that created it first, as a directory, abandoned the start.
-            sysopen my $record, "$task/$claim", O_WRONLY | O_CREAT | O_EXCL or next;
+            sysopen my $record_file, "$task/$claim", O_WRONLY | O_CREAT | O_EXCL or next;
             syswrite $give, sprintf '%-*s', LINE_BYTES, "$task $claim";
             if ($waiting > 0) {
                 $waiting--;
@@ -89,6 +88,7 @@ sub spawn {
             }
         }
     }
+    return;
 }
 
 1;

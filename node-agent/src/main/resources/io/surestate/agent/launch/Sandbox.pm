@@ -7,8 +7,8 @@ package Sandbox;
 use strict;
 use warnings;
 use Fcntl qw(:flock O_DIRECTORY O_NOFOLLOW O_RDONLY);
-
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{syscalls.pl}r); Syscalls->import }
+use Linux qw(CAP_WAKE_ALARM CLONE_NEWIPC CLONE_NEWNET CLONE_NEWPID MS_BIND MS_REC O_PATH PR_CAPBSET_DROP PR_SET_NO_NEW_PRIVS);
+use Syscalls qw(call enter_namespace make_absent make_directories mount_new open_path parent_of path_of unshare_mounts);
 
 use constant { UNCHANGED => -1, POLL_SECONDS => 0.5 };
 
@@ -19,7 +19,8 @@ sub bind_handle {
     } elsif (!-e $target) {
         open my $file, '>', $target or die "$target: $!\n";
     }
-    call(mount => '/proc/self/fd/' . fileno $handle, $target, 0, MS_BIND | MS_REC, 0);
+    call(mount => path_of($handle), $target, 0, MS_BIND | MS_REC, 0);
+    return;
 }
 
 # $ids is "UID GID GROUP...". Unless $forever, only the effective ids change, so the account cannot signal this process.
@@ -30,11 +31,14 @@ sub assume_account {
     call(setgroups => scalar @groups, pack 'L*', @groups);
     call(setresgid => $forever ? ($gid) x 3 : (UNCHANGED, $gid, UNCHANGED));
     call(setresuid => $forever ? ($uid) x 3 : (UNCHANGED, $uid, UNCHANGED));
+    return;
 }
 
 sub resume_root {
+    local $! = 0;
     call($_ => UNCHANGED, 0, UNCHANGED) for qw(setresuid setresgid);
     call(setgroups => 0, 0);
+    return;
 }
 
 # Calls a function with an account's rights on files, or with this process's own if $ids is empty. It keeps the errno of a failure.
@@ -43,10 +47,8 @@ sub as_account {
     return scalar $function->() if !length $ids;
     my $result;
     my $succeeded = eval { assume_account($ids); $result = $function->(); 1 };
-    my ($error, $errno) = ($@, $! + 0);
     resume_root();
-    $! = $errno;
-    return $succeeded ? $result : die $error;
+    return $succeeded ? $result : die $@;
 }
 
 # Calls it as the account, and as root if the account is denied. If both are, the error is the account's.
@@ -105,6 +107,7 @@ sub run_init {
         close $alive;
         exit 0;
     }
+    return;
 }
 
 # Creates a sandbox in the background, and closes standard output when it is ready. At its end deletes all dead ones.
@@ -129,7 +132,7 @@ sub supervise {
 sub create {
     my ($directory) = @_;
     open my $errors, '-|', $^X, $0, 'sandbox', $directory or die "perl: $!\n";
-    my $error = join '', <$errors>;
+    my $error = do { local $/ = undef; <$errors> };
     close $errors;
     return init_pid($directory) // die($error || "its init process exited\n");
 }
@@ -167,12 +170,14 @@ sub reserve_mount_point {
         mkdir $top;
         ((lstat $top)[4] // -1) == 0 or die "$top: created by the job (expected: free for a mount point)\n";
     }
+    return;
 }
 
 # Makes a mount point inaccessible without a call to its file system. A private directory may hide it already.
 sub cover {
     my ($mount_point) = @_;
     eval { mount_new(tmpfs => $mount_point, 'mode=0,size=64k'); 1 } or $!{ENOENT} or die $@;
+    return;
 }
 
 # Builds this process's view of the file system. Later mounts cover earlier ones.
@@ -200,6 +205,7 @@ sub mount_view {
     mount_new(mqueue => '/dev/mqueue') if -d '/dev/mqueue';
     mount_new(proc => '/proc');
     umask $umask;
+    return;
 }
 
 # Gives this process the task's view. Under the plan's "namespace", later commands join the leader's mount namespace unless they add mounts.
@@ -211,7 +217,7 @@ sub enter_view {
         select undef, undef, undef, POLL_SECONDS / 10 while !-s 'mounted' && -e "/proc/$leader/ns/mnt";
         my $mounts = open_path("/proc/$leader/ns/mnt", O_RDONLY);
         # Root must stay out of mounts that the job controls. The number of a namespace that has ended can return in a user namespace.
-        my $is_original = (readline(open_path('mounted', O_RDONLY)) // '') eq readlink '/proc/self/fd/' . fileno $mounts;
+        my $is_original = (readline(open_path('mounted', O_RDONLY)) // '') eq readlink path_of($mounts);
         if ($is_original && (readlink("/proc/$leader/ns/user") // '') eq readlink '/proc/self/ns/user') {
             enter_namespace($_) for @{ $namespaces // [] }, $mounts;
             return;
@@ -219,6 +225,7 @@ sub enter_view {
     }
     @{ $plan->{sandbox} } ? mount_view($plan, $namespaces) : unshare_mounts();
     make_absent(@{ $plan->{absent} // [] });
+    return;
 }
 
 # Binds each source of a container to pinned/N, where its owner cannot swap it for a link before the runtime mounts it as root.
@@ -230,9 +237,10 @@ sub pin_sources {
     for my $pin (@{ $plan->{pin} }) {
         my ($opener, $path) = split / /, $pin, 2;
         my $handle = ($opener eq 'account' ? \&as_account : \&as_account_or_agent)->($plan->{ids}[0], sub { open_source($path) });
-        readlink('/proc/self/fd/' . fileno $handle) eq $path or die "$path: replaced by a symbolic link\n";
+        readlink(path_of($handle)) eq $path or die "$path: replaced by a symbolic link\n";
         bind_handle($handle, "$pinned/" . $number++);
     }
+    return;
 }
 
 # Drops all privileges. No helper program follows, so the job's variables reach neither a command line nor a privileged process.
@@ -251,6 +259,7 @@ sub confine {
     $add_mounts->() if $add_mounts;
     call(prctl => PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     assume_account($plan->{ids}[0], 'forever');
+    return;
 }
 
 sub isolating {
@@ -268,15 +277,15 @@ sub archive {
     assume_account(join(' ', (stat '.')[4, 5]), 'forever');
     my @names = grep { length } split m{/}, $path;
     die "path: $path (expected: within the task's directory)\n" if !@names || grep { $_ eq '..' } @names;
-    my $last = pop @names;
+    my $leaf = pop @names;
     for my $name (@names) {
         lstat $name or $!{ENOENT} and exit 0;
         die "path: $name is a symbolic link (expected: a directory)\n" if -l _;
         chdir open_path($name, O_DIRECTORY | O_NOFOLLOW) or die "$name: $!\n";
     }
-    lstat $last or $!{ENOENT} and exit 0;
+    lstat $leaf or $!{ENOENT} and exit 0;
     exec qw(tar --create --file=- --format=gnu --numeric-owner --one-file-system --hard-dereference --warning=none --no-unquote),
-        qw(--anchored --exclude=./.surestate*), "./$last" =~ s{/\.\z}{}r or die "tar: $!\n";
+        qw(--anchored --exclude=./.surestate*), "./$leaf" =~ s{/\.\z}{}r or die "tar: $!\n";
 }
 
 1;

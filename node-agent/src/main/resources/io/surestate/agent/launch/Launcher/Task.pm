@@ -3,15 +3,13 @@ package Launcher::Task;
 use strict;
 use warnings;
 use Exporter qw(import);
-
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-common.pl}r); Launcher::Common->import(qw(attempt fail note read_plan refuse start_session)) }
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-exec.pl}r); Launcher::Exec->import(qw(attach_device_filter become)) }
+use Launcher::Common qw(attempt fail note read_plan refuse start_session);
+use Launcher::Exec qw(attach_device_filter become);
+use Linux qw(SIGXFSZ WNOHANG);
 
 our @EXPORT_OK = qw(launch process_line);
 
 use constant {
-    WNOHANG    => 1,
-    SIGXFSZ    => 25,
     READ_BYTES => 65536,
     # The end of a program whose children still write is noticed at most this late.
     LOOK_SECONDS => 1,
@@ -56,6 +54,7 @@ sub append_log {
         my $written = $output->{part} ? syswrite $output->{part}, $piece : 0;
         $output->{part} = undef if ($written // 0) != length $piece;
     }
+    return;
 }
 
 # Returns the CPU time of the processes that this one has waited for, and of those that they have waited for.
@@ -66,21 +65,21 @@ sub children_seconds {
 
 # Notes how the program ended, if it has, and its CPU time.
 sub ended {
-    my ($leader, $record, $flags) = @_;
+    my ($leader, $record_file, $flags) = @_;
     my $cpu_before = children_seconds();
     return 0 if waitpid($leader, $flags) != $leader;
     # systemd makes this file when a shutdown begins, before it takes the network and the mounts away.
-    syswrite $record, "shutdown\n" if -e '/run/nologin';
+    syswrite $record_file, "shutdown\n" if -e '/run/nologin';
     # A failed write is ignored, because the output of the program's children must be read even if the disk is full.
-    syswrite $record, sprintf "cpu %.0f\nexit %d %d\n", 1000 * (children_seconds() - $cpu_before), $? >> 8, $? & 127;
+    syswrite $record_file, sprintf "cpu %.0f\nexit %d %d\n", 1000 * (children_seconds() - $cpu_before), $? >> 8, $? & 127;
     return 1;
 }
 
 # Makes the record and the marks beside it outlast a power cut, so that a program that has ended does not run again.
 sub sync_record {
-    my ($record) = @_;
+    my ($record_file) = @_;
     require IO::Handle;
-    $record->sync;
+    $record_file->sync;
     for my $path (qw(. ..)) {
         open my $directory, '<', $path or next;
         $directory->sync;
@@ -108,7 +107,7 @@ sub copier_plan {
 
 # Starts the writer of an output file. It is a process of the task, so the path is opened with no other rights, view and limits.
 sub start_copier {
-    my ($plan, $output, $errors, $record) = @_;
+    my ($plan, $output, $errors, $record_file) = @_;
     my ($file) = @{ $plan->{ $output->{name} } } or return;
     $plan = copier_plan($plan) if @{ $plan->{copier} };
     pipe my $input, $output->{copy} or exit(1);
@@ -118,12 +117,12 @@ sub start_copier {
     open STDERR, '>&', $errors or exit(1);
     fail($error) if $error;
     # It may hang before it carries the task's token, and must not open the file after the task has ended.
-    syswrite $record, process_line("$output->{name}-copier");
+    syswrite $record_file, process_line("$output->{name}-copier");
     start_session();
     attach_device_filter($plan->{door}[0], $_) for @{ $plan->{filter} };
     my @variables = ("PATH=$ENV{PATH}", 'LC_ALL=C.UTF-8', grep { /\A(?:SURESTATE_|SLURM_UMASK=0?[0-7]{1,3}\z)/ } @{ $plan->{variable} });
     my @truncate = grep { $_ eq $file } @{ $plan->{truncate} };
-    become({ %$plan, variable => \@variables }, ['sh', '-c', $COPIER, 'sh', $file, @truncate], namespaces => $namespaces);
+    return become({ %$plan, variable => \@variables }, ['sh', '-c', $COPIER, 'sh', $file, @truncate], namespaces => $namespaces);
 }
 
 # Copies both outputs until their last writer is gone, calling $look in between. Whenever the other one continues, the lengths of both
@@ -154,20 +153,39 @@ sub copy_outputs {
         }
         $look->();
     }
+    return;
 }
 
 # Waits for the writer of an output file, and records whether the file refused a write. The kill at the end of a task is no refusal.
 sub await_copier {
-    my ($output, $record, $part_bytes) = @_;
+    my ($output, $record_file, $part_bytes) = @_;
     waitpid $output->{copier}, 0;
     return if !($? >> 8) && ($? & 127) != SIGXFSZ;
-    syswrite $record, "unwritten $output->{name}\n";
+    syswrite $record_file, "unwritten $output->{name}\n";
     append_log($output, $part_bytes, $FILE_LOST) if $output->{bytes} && !$output->{warned};
+    return;
 }
 
-# Starts a task's program, the leader of a session of its own, and copies its outputs until their last writer is gone.
+# Executes the task's program, unless there is an error, or the writers of its output files report one.
+sub become_leader {
+    my ($plan, $record_file, $namespaces, $error, $file_errors) = @_;
+    note($record_file, process_line('leader'));
+    # A process that marks the directory sees the leader in the record, or else this process sees the mark.
+    kill KILL => $$ if -e 'stop' || -e 'fenced' || -e 'void';
+    start_session();
+    refuse($record_file, $error) if $error;
+    # This reads to the end, because mkdir writes its message in parts.
+    $error = '';
+    1 while sysread $file_errors, $error, READ_BYTES, length $error;
+    refuse($record_file, 'output file: ' . $error =~ s/\A\w+: (\d+: )?|\n//gr) if length $error;
+    syswrite STDERR, "surestate: $_\n" for @{ $plan->{warning} };
+    attach_device_filter($plan->{door}[0], $_) for @{ $plan->{filter} };
+    return become($plan, $plan->{word}, namespaces => $namespaces, record => $record_file);
+}
+
+# Starts a task's program, the leader of a session of its own, and returns when it has ended.
 sub launch {
-    my ($record, $part_bytes) = @_;
+    my ($record_file, $part_bytes) = @_;
     my %plan = read_plan();
     pipe my $out, my $out_end or exit(1);
     pipe my $err, my $err_end or exit(1);
@@ -176,32 +194,27 @@ sub launch {
     if (!$leader) {
         open STDOUT, '>&', $out_end or exit(1);
         # One pipe for one file keeps the exact order.
-        open STDERR, '>&', @{ $plan{stdout} } && !@{ $plan{stderr} } ? $out_end : $err_end or exit(1);
-        note($record, process_line('leader'));
-        # A process that marks the directory sees the leader in the record, or else this process sees the mark.
-        kill KILL => $$ if -e 'stop' || -e 'fenced' || -e 'void';
-        start_session();
-        refuse($record, $error) if $error;
+        open(STDERR, '>&', @{ $plan{stdout} } && !@{ $plan{stderr} } ? $out_end : $err_end) or exit(1);
         close $file_errors_end;
-        # This reads to the end, because mkdir writes its message in parts.
-        $error = '';
-        1 while sysread $file_errors, $error, READ_BYTES, length $error;
-        refuse($record, 'output file: ' . $error =~ s/\A\w+: (\d+: )?|\n//gr) if length $error;
-        syswrite STDERR, "surestate: $_\n" for @{ $plan{warning} };
-        attach_device_filter($plan{door}[0], $_) for @{ $plan{filter} };
-        become(\%plan, $plan{word}, namespaces => $namespaces, record => $record);
+        become_leader(\%plan, $record_file, $namespaces, $error, $file_errors);
     }
     close $out_end;
     close $err_end;
     my $parts = $plan{parts}[0] // 2;
     my @outputs = ({ from => $out, name => 'stdout', parts => $parts }, { from => $err, name => 'stderr', parts => $parts });
-    $_->{copier} = start_copier(\%plan, $_, $file_errors_end, $record) for @outputs;
+    $_->{copier} = start_copier(\%plan, $_, $file_errors_end, $record_file) for @outputs;
     close $file_errors_end;
+    return follow($leader, $record_file, $part_bytes, @outputs);
+}
+
+# Copies the program's outputs until their last writer is gone, and records its end.
+sub follow {
+    my ($leader, $record_file, $part_bytes, @outputs) = @_;
     my ($ended_at, $synced);
     my $look = sub {
-        $ended_at ||= ended($leader, $record, WNOHANG) && time;
+        $ended_at ||= ended($leader, $record_file, WNOHANG) && time;
         # Children of the program may keep its outputs open for long.
-        $synced ||= sync_record($record) if $ended_at && abs(time - $ended_at) > LOOK_SECONDS;
+        $synced ||= sync_record($record_file) if $ended_at && abs(time - $ended_at) > LOOK_SECONDS;
     };
     # While the mark "flushing" exists the agent spares the copiers, so that the last output survives an outage of its file system.
     my $send = sub {
@@ -211,14 +224,15 @@ sub launch {
         return $sent;
     };
     copy_outputs($part_bytes, $look, $send, @outputs);
-    $ended_at || ended($leader, $record, 0);
+    $ended_at || ended($leader, $record_file, 0);
     if (my @copied = grep { $_->{copier} } @outputs) {
         mkdir 'flushing';
-        await_copier($_, $record, $part_bytes) for @copied;
+        await_copier($_, $record_file, $part_bytes) for @copied;
         rmdir 'flushing';
     }
-    note($record, "copied\n");
-    sync_record($record);
+    note($record_file, "copied\n");
+    sync_record($record_file);
+    return;
 }
 
 1;

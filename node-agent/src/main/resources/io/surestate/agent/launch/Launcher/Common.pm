@@ -3,20 +3,12 @@
 package Launcher::Common;
 use strict;
 use warnings;
-use Config;
 use Exporter qw(import);
+use Syscalls qw(try_call);
 
-our @EXPORT_OK = qw(attempt fail machine note read_plan refuse start_session);
+our @EXPORT_OK = qw(attempt fail note read_plan refuse start_session);
 
 use constant NOT_RUNNABLE => 126;
-
-# This maps each machine to its number of the system call.
-my %SETSID = ('x86_64' => 112, 'aarch64' => 157);
-my ($MACHINE) = split /-/, $Config{archname};
-
-sub machine {
-    return $MACHINE;
-}
 
 sub fail {
     my ($message, $status) = @_;
@@ -26,13 +18,9 @@ sub fail {
 
 # Makes this process the leader of a new session.
 sub start_session {
-    my $number = $SETSID{$MACHINE};
-    if ($number) {
-        syscall $number;
-    } else {
-        require POSIX;
-        POSIX::setsid();
-    }
+    return if try_call('setsid');
+    require POSIX;
+    return POSIX::setsid();
 }
 
 # Returns the plan of the task in this directory, which maps each kind to its values in their order.
@@ -48,23 +36,24 @@ sub read_plan {
     return %plan;
 }
 
-# Runs a step that uses sandbox.pl, which the start of an anonymous job never loads. Returns its error, if any.
+# Runs a step that uses Sandbox.pm, which the start of an anonymous job never loads. Returns its error, if any.
 sub attempt {
     my ($step) = @_;
-    return eval { require($0 =~ s/[^\/]*\z/sandbox.pl/r); $step->(); 1 } ? '' : $@ =~ s/\n\z//r;
+    return eval { require Sandbox; $step->(); 1 } ? '' : $@ =~ s/\n\z//r;
 }
 
 # Fails a start, with the reason in the task's record if there is one.
 sub refuse {
-    my ($record, $error) = @_;
-    syswrite $record, 'error ' . $error =~ s/([^ -~]|[%+])/sprintf '%%%02X', ord $1/ger . "\n" if $record;
-    fail($error);
+    my ($record_file, $error) = @_;
+    syswrite $record_file, 'error ' . $error =~ s/([^ -~]|[%+])/sprintf '%%%02X', ord $1/ger . "\n" if $record_file;
+    return fail($error);
 }
 
 # Adds a line to a task's record, without which this process must not go on.
 sub note {
-    my ($record, $line) = @_;
-    defined syswrite $record, $line or exit(1);
+    my ($record_file, $line) = @_;
+    defined syswrite $record_file, $line or exit(1);
+    return;
 }
 
 1;

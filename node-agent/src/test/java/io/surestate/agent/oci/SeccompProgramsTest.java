@@ -1,24 +1,21 @@
-package io.surestate.agent.step;
+package io.surestate.agent.oci;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.surestate.agent.oci.SeccompProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds the numbers of the calls that a confined rank may not make to the names in the profile of a task's container. */
-class StepSeccompTest {
+class SeccompProgramsTest {
     private static final Pattern NUMBER =
             Pattern.compile("#define __NR_(\\w+)\\s+(?:\\(__X32_SYSCALL_BIT \\+ )?(\\d+)");
 
@@ -44,10 +41,12 @@ class StepSeccompTest {
                     .forEach(call -> expected.add(call.group(2)));
         }
 
-        Matcher denied = Pattern.compile("audit => " + architecture + ",.*qw\\(([^)]*)")
-                .matcher(Objects.requireNonNull(StepModules.shipped().texts().get("Step/Container/Confine.pm")));
+        SeccompPrograms.Calls calls = switch (architecture) {
+            case "X86_64" -> SeccompPrograms.X86_64;
+            case "X86" -> SeccompPrograms.X86;
+            default -> SeccompPrograms.ARM64;
+        };
 
-        assertThat(denied.find()).isTrue();
-        assertThat(denied.group(1).strip().split("\\s+", -1)).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(calls.denied().stream().map(String::valueOf)).containsExactlyInAnyOrderElementsOf(expected);
     }
 }

@@ -7,17 +7,11 @@ package ImageMount;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFD O_RDONLY);
+use Linux qw(AT_EMPTY_PATH AT_FDCWD CLONE_NEWUSER MOUNT_ATTR_IDMAP MOVE_MOUNT_F_EMPTY_PATH MS_NODEV MS_NOSUID MS_PRIVATE MS_RDONLY OPEN_TREE_CLONE
+    O_CLOEXEC S_IFCHR);
+use Syscalls qw(call open_path remount try_call unshare_mounts);
 
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{syscalls.pl}r); Syscalls->import }
-
-use constant {
-    OPEN_TREE_CLONE         => 1,
-    O_CLOEXEC               => 02000000,
-    MOVE_MOUNT_F_EMPTY_PATH => 4,
-    MOUNT_ATTR_IDMAP        => 0x100000,
-    CHARACTER_DEVICE        => 020000,
-    FUSE_DEVICE             => 10 << 8 | 229,
-};
+use constant FUSE_DEVICE => 10 << 8 | 229;
 
 my $description;
 
@@ -53,7 +47,7 @@ sub user_namespace {
     my ($uid, $gid) = @_;
     my $child = open(my $ready, '-|') // die "fork: $!\n";
     if (!$child) {
-        syswrite STDOUT, '.' and sleep 10 if eval { call(unshare => CLONE_NEWUSER); 1 };
+        syswrite STDOUT, '.' and sleep 10 if try_call(unshare => CLONE_NEWUSER);
         exit 0;
     }
     my $namespace = eval {
@@ -74,13 +68,14 @@ sub attach {
     unshare_mounts();
     call(mount => 'tmpfs', $directory, 'tmpfs', MS_NOSUID, 'mode=755,size=64k');
     # The node's own may be missing or root's, as it is without udev.
-    chmod 0666, "$directory/fuse" if eval { call(mknodat => AT_FDCWD, "$directory/fuse", CHARACTER_DEVICE, FUSE_DEVICE); 1 };
+    chmod 0666, "$directory/fuse" if try_call(mknodat => AT_FDCWD, "$directory/fuse", S_IFCHR, FUSE_DEVICE);
     return if !$image;
     mkdir "$directory/image";
     call(move_mount => $image, '', AT_FDCWD, "$directory/image", MOVE_MOUNT_F_EMPTY_PATH);
     # The copy is a peer of the node's mount until then.
     call(mount => 0, "$directory/image", 0, MS_PRIVATE, 0);
     remount("$directory/image", MS_RDONLY | MS_NOSUID | MS_NODEV);
+    return;
 }
 
 1;

@@ -2,15 +2,11 @@
 package Launcher::Enter;
 use strict;
 use warnings;
+use Launcher::Common qw(attempt fail read_plan start_session);
+use Launcher::Exec qw(become);
+use Linux qw(TIOCSPGRP WUNTRACED);
 
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-common.pl}r); Launcher::Common->import(qw(attempt fail read_plan start_session)) }
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{launcher-exec.pl}r); Launcher::Exec->import(qw(become)) }
-
-use constant {
-    WUNTRACED => 2,
-    STOPPED   => 0x7f,
-    TIOCSPGRP => 0x5410,
-};
+use constant STOPPED => 0x7f;
 
 # A shell gives its terminal back to the process group that had it, and fails if that is outside its PID namespace.
 sub take_terminal {
@@ -18,6 +14,7 @@ sub take_terminal {
     setpgrp;
     my $group = pack 'i', getpgrp;
     ioctl STDIN, TIOCSPGRP, $group;
+    return;
 }
 
 # Runs a command as a part of the task in this directory, and exits with its status.
@@ -46,20 +43,21 @@ sub enter_container {
     my ($leader, $file, @words) = @_;
     my ($descriptor, $add_mounts);
     my $error = attempt(sub {
-        require($0 =~ s/[^\/]*\z/image-mount.pl/r);
+        require ImageMount;
         ($descriptor, $add_mounts) = ImageMount::prepare($file, $0 =~ s/[^\/]*\z/mounts\/agent/r);
     });
     fail($error) if $error;
-    enter($leader, $add_mounts, 'env', "SURESTATE_CONTAINER_FD=$descriptor", @words);
+    return enter($leader, $add_mounts, 'env', "SURESTATE_CONTAINER_FD=$descriptor", @words);
 }
 
 sub forwarder {
-    return ($0 =~ s/[^\/]*\z/surestate-forward/r, @_);
+    my ($port) = @_;
+    return ($0 =~ s/[^\/]*\z/surestate-forward/r, $port);
 }
 
 sub forward {
     my ($leader, $port) = @_;
-    enter($leader, undef, forwarder($port));
+    return enter($leader, undef, forwarder($port));
 }
 
 # Forwards a port of a container. An image need not have a program for that, so the forwarder keeps the node's view of the files.
@@ -71,7 +69,7 @@ sub forward_container {
     my @enter = ('nsenter', "--net=/proc/$pid/ns/net", 'setpriv', '--reuid', "+$id{Uid}", '--regid', "+$id{Gid}", '--clear-groups', '--no-new-privs');
     my %own = ((map { $_ => [] } keys %plan), (map { $_ => $plan{$_} } qw(oom variable)), folder => ['/'], door => [ @doors, @{ $plan{door} } ]);
     start_session();
-    become(\%own, [ @enter, forwarder($port) ]);
+    return become(\%own, [ @enter, forwarder($port) ]);
 }
 
 1;

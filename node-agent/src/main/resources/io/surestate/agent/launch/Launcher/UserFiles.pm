@@ -7,9 +7,9 @@ use strict;
 use warnings;
 use Errno qw(EINVAL);
 use Fcntl qw(O_NONBLOCK O_RDONLY);
-
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{sandbox.pl}r); Syscalls->import }
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{checkpoints.pl}r) }
+use Sandbox;
+use Syscalls qw(call open_path path_of);
+use Checkpoints;
 
 sub attributes {
     my ($path, $follow) = @_;
@@ -22,7 +22,7 @@ sub list {
     opendir my $entries, $path or die "$path: $!\n";
     my $names = '';
     while ($limit > 0) {
-        $! = 0;
+        undef $!;
         my $name = readdir $entries;
         die "$path: $!\n" if !defined $name && $!;
         last if !defined $name;
@@ -41,16 +41,11 @@ sub read_part {
     return $data;
 }
 
-sub real_path {
-    my $handle = Sandbox::open_source(@_);
-    return readlink '/proc/self/fd/' . fileno $handle;
-}
-
 my %OPERATIONS = (
     attributes  => \&attributes,
     list        => \&list,
     read        => \&read_part,
-    'real-path' => \&real_path,
+    'real-path' => sub { readlink path_of(my $handle = Sandbox::open_source(@_)) },
     'read-link' => sub { readlink($_[0]) // die "$_[0]: $!\n" },
     # No client answers this call from its cache.
     probe       => sub { call(statfs => "$_[0]", "\0" x 120) },
@@ -62,9 +57,9 @@ sub serve {
     local $/ = "\0";
     local $| = 1;
     chdir '/';
-    while (defined(my $count = <STDIN>)) {
+    while (defined(my $count = readline STDIN)) {
         chomp $count;
-        my @fields = map { scalar(<STDIN>) // '' } 1 .. $count;
+        my @fields = map { scalar(readline STDIN) // '' } 1 .. $count;
         chomp(@fields) == $count or return;
         my ($ids, $operation, @arguments) = @fields;
         my $result = eval { Sandbox::as_account($ids, sub { $OPERATIONS{$operation}->(@arguments) }) };
@@ -72,6 +67,7 @@ sub serve {
         $result //= $@;
         print "$errno " . length($result) . "\n$result";
     }
+    return;
 }
 
 1;
