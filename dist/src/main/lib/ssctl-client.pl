@@ -1,5 +1,6 @@
 # Passes a command line of ssctl to the host's command service or to the user's resident process, or else runs it in a new JVM.
-# Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR PLACE ARGUMENT..., where the place is that of the command in command-table
+# Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR PLACE ARGUMENT..., where the place is that of the command in command-table,
+# or "step" if ssctl-srun.pl has loaded this script.
 # The frames are described in io.surestate.cli.resident.Frames. The script needs only perl-base.
 use strict;
 
@@ -16,17 +17,18 @@ my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
 my $INPUT_BYTES_MAX = 2 << 20;
 
 my ($launcher, $jar, $place, @arguments) = @ARGV;
+my $is_step = $place eq 'step';
 
 # The launcher set this to keep Perl from warning of a locale that is not installed.
 my $badlang = delete $ENV{SURESTATE_CALLER_BADLANG};
-if (defined $badlang) { $ENV{PERL_BADLANG} = $badlang } else { delete $ENV{PERL_BADLANG} }
+if (defined $badlang) { $ENV{PERL_BADLANG} = $badlang } elsif (!$is_step) { delete $ENV{PERL_BADLANG} }
 
 # This holds the input that short commands have read, which one that starts over gets again.
 my ($input, $input_ended) = ('');
 # This holds the exit code, once a signal has come.
 my $signalled;
-# These are the signals that the command has asked for, and has yet to hear of.
-my @trapped;
+# These are the frames of signal handlers, which must not interrupt another.
+my @queued;
 # These belong to the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
 my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output);
 
@@ -92,6 +94,10 @@ sub write_all {
 sub send_frame {
     my ($type, $payload) = @_;
     return write_all($socket, pack 'a N/a*', $type, $payload);
+}
+
+sub queue_frame {
+    return push @queued, [@_];
 }
 
 # Answers with the first bytes of a file or a socket, or with the error of opening or reading it.
@@ -177,7 +183,7 @@ sub next_frame {
     my $silence = 0;
     until (length $received >= 5 && length $received >= 5 + unpack 'x N', $received) {
         send_frame('S', '') if $signalled && !$signal_sent++;
-        send_frame('Y', shift @trapped) while @trapped;
+        send_frame(@{ shift @queued }) while @queued;
         my $ready = '';
         vec($ready, $_, 1) = 1 for fileno $socket, $input_wanted ? 0 : ();
         my $count = select $ready, undef, undef, 1;
@@ -216,7 +222,7 @@ sub finish {
 # Does what a frame asks for. Returns nothing while the command goes on in this process, and otherwise why it does not.
 sub handle {
     my ($type, $payload) = @_;
-    my @words = $type =~ /\A[GKY]\z/ ? split /\0/, $payload, -1 : ();
+    my @words = $type =~ /\A[GKYZ]\z/ ? split /\0/, $payload, -1 : ();
     if ($type eq 'O' || $type eq 'E') {
         if (!$attached) {
             push @output, [$type, $payload];
@@ -237,12 +243,15 @@ sub handle {
     } elsif ($type eq 'I') {
         return 'input' if !send_input();
     } elsif ($type eq 'Y') {
-        $SIG{$_} = sub { push @trapped, $_[0] } for grep { $SIG{$_} ne 'IGNORE' } @words;
+        $SIG{$_} = sub { queue_frame('Y', $_[0]) } for grep { $SIG{$_} ne 'IGNORE' } @words;
+    } elsif ($type eq 'Z' && $is_step) {
+        serve_step(@words);
     } elsif ($type eq 'W') {
         $writes = 1;
         send_frame('A', '');
     } elsif ($type eq 'T') {
         $attached = 1;
+        release_start_lock() if $is_step;
         $streamed = grep { $_->[0] eq 'O' } @output;
         write_output();
     } elsif ($type ne 'P') {
@@ -258,13 +267,14 @@ sub relay {
     my ($type, $payload) = ('P');
     ($type, $payload) = next_frame(0) while $type eq 'P';
     return {B => 'busy', silent => 'silent'}->{$type} // 'gone' if $type ne 'H';
-    return 'user' if $payload ne join "\0", $jar =~ s{.*/}{}sr, (stat $jar)[7, 9], readlink '/proc/self/ns/net';
+    # The service plans a step without the network.
+    return 'user' if index $payload, join "\0", $jar =~ s{.*/}{}sr, (stat $jar)[7, 9], $is_step ? '' : readlink '/proc/self/ns/net';
     # Signals have the effect that they have on a JVM, in which srun first cancels its job.
-    local @SIG{qw(PIPE QUIT XFSZ)} = ('IGNORE') x 3;
+    local @SIG{ qw(PIPE QUIT XFSZ), $is_step ? 'TTIN' : () } = ('IGNORE') x 4;
     my %numbers = (HUP => 1, INT => 2, TERM => 15);
     my @handled = grep { $SIG{$_} ne 'IGNORE' } keys %numbers;
     local @SIG{@handled} = (sub { $signalled //= 128 + $numbers{$_[0]}; exit $signalled if !$writes && !$attached }) x @handled;
-    send_frame('Q', request());
+    send_frame($is_step ? 'R' : 'Q', request());
     my $outcome;
     until ($outcome) {
         ($type, $payload) = next_frame(1);
@@ -343,8 +353,9 @@ sub exec_launcher {
 
 binmode $_ for *STDIN, *STDOUT, *STDERR;
 # The service is asked for every command, since it also prints help and the version. A resident process is started only if needed.
-if ($< == $> && -e '/proc/self/ns/net' && !preloads_networking() && run_on(\&connect_to_service) ne 'own' && $place ne 'own') {
+my $service = sub { connect_to_service() || $is_step && connect_to_agents_service() };
+if ($< == $> && -e '/proc/self/ns/net' && ($is_step || !preloads_networking()) && run_on($service) ne 'own' && $place ne 'own') {
     require($launcher =~ s{/bin/[^/]*\z}{/lib/ssctl-resident.pl}r);
     run_in_resident_process($launcher, $jar);
 }
-run_in_new_jvm();
+$is_step ? become_jvm() : run_in_new_jvm();

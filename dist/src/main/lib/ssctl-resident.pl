@@ -9,13 +9,16 @@ my $ATTEMPTS = 3;
 
 my $job = $ENV{SURESTATE_JOB_UID} // $ENV{SLURM_JOB_ID};
 # A page of a long list should fit the young generation many times. Inside a job, the heap counts against the job's memory.
-my $OPTIONS = (defined $job ? '-Xms16m' : '-Xms40m -XX:NewSize=24m') . ' -Xmx256m -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0';
+my $IN_JOB = '-Xms16m -Xss512k -XX:CICompilerCount=1 -Dio.netty.allocator.type=unpooled -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0';
+my $OPTIONS = (defined $job ? $IN_JOB : '-Xms40m -XX:NewSize=24m') . ' -Xmx256m -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0';
 
 # Returns what a process inherits and cannot shed. Callers that differ in it share no process. They may differ in their mount
 # namespaces, because a command reads its files through its client, and in their login sessions.
 sub context {
     my ($jar) = @_;
     return join "\0", $jar, (stat $jar)[0, 1, 7, 9],
+        # It ends with the task or the cancelled step in which it was started.
+        @ENV{qw(SURESTATE_HOSTFILE SURESTATE_STEP)},
         (map { (stat)[0, 1] } qw(/ /etc/hosts /etc/localtime /etc/resolv.conf)),
         (map { readlink "/proc/self/ns/$_" } qw(net pid user)),
         contents('/proc/self/status') =~ /^((?:Uid|Gid|Groups|CapEff|NoNewPrivs|Seccomp\w*|Cpus_allowed):.*)/mg,
@@ -60,7 +63,7 @@ sub become_resident {
     $SIG{$_} = 'DEFAULT' for grep { $SIG{$_} eq 'IGNORE' } keys %SIG;
     POSIX::sigprocmask(POSIX::SIG_SETMASK(), POSIX::SigSet->new);
     %ENV = ((map { ($_, $ENV{$_}) } grep { /\A(?:PATH|JAVA_HOME|SURESTATE_JAVA)\z/ } keys %ENV),
-        LC_ALL => 'C.UTF-8', SSCTL_MAIN => 'io.surestate.cli.resident.ResidentMain', SSCTL_OPTS => $OPTIONS);
+        LC_ALL => 'C.UTF-8', SSCTL_MAIN => 'io.surestate.cli.resident.ResidentMain', SSCTL_OPTS => $OPTIONS, MALLOC_ARENA_MAX => 2);
     # dash and Bash have different letters for the number of processes.
     my $raise = 'for f in t f d m v n p u; do ulimit -S -$f "$(ulimit -H -$f)"; done; ulimit -S -s 8192; ulimit -S -c 0';
     return exec '/bin/sh', '-c', "$raise; exec /bin/sh \"\$@\"", 'sh', $launcher, $path, $launcher =~ s{/bin/[^/]*\z}{}r,

@@ -52,9 +52,10 @@ final class ServedClasses {
                     "slurm.control.LocalProcesses",
                     "slurm.step.InputChunks",
                     "slurm.step.InputFeed",
-                    "slurm.step.JobAllocation",
-                    "slurm.step.JobComponents",
-                    "slurm.step.Step",
+                    "slurm.step.JobConnection",
+                    "slurm.step.JvmSrun",
+                    "slurm.step.LockedSlots",
+                    "slurm.step.StepCoordinator",
                     "slurm.step.StepRelay",
                     "slurm.submit.InteractiveJob")
             + ")(\\$.*)?");

@@ -53,6 +53,11 @@ public interface Caller {
         return ThisProcess.readSocket(socket, bytesMax, silenceMax);
     }
 
+    /** Returns the caller as the thin srun of a batch job, if it is one. */
+    default Optional<SrunProcess.ThinClient> thinSrun() {
+        return Optional.empty();
+    }
+
     /** Returns whether this process may open the file itself, and then finds what the caller would. */
     default boolean isLocal(Path file) {
         return true;

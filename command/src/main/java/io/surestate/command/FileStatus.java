@@ -9,6 +9,7 @@ public record FileStatus(int mode, boolean writable) {
     private static final int REGULAR = 0x8000;
     private static final int DIRECTORY = 0x4000;
     private static final int OTHERS_READ = 4;
+    private static final int ANY_EXECUTE = 0b001_001_001;
 
     public boolean isRegularFile() {
         return (mode & TYPE) == REGULAR;
@@ -16,6 +17,10 @@ public record FileStatus(int mode, boolean writable) {
 
     public boolean isDirectory() {
         return (mode & TYPE) == DIRECTORY;
+    }
+
+    public boolean isExecutable() {
+        return (mode & ANY_EXECUTE) != 0;
     }
 
     public boolean isReadableByOthers() {

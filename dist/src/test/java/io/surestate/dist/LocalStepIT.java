@@ -4,15 +4,23 @@ import static io.surestate.dist.Shell.bash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.step.StepRuntime;
+import io.surestate.agent.step.owner.SrunAllowance;
+import io.surestate.agent.step.owner.StepOwner;
+import io.surestate.agent.step.owner.StepServer;
 import io.surestate.api.StepProtocol;
-import io.surestate.slurm.batch.InputVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,23 +29,88 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the agent's srun for one local task with that of ssctl, in the files and variables of a job on two CPUs. */
+/**
+ * Runs the thin srun, the command service and the owner of steps in the files and variables of a job on two CPUs.
+ */
 class LocalStepIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final String SSCTL = Shell.source()
             .resolve("dist/target/surestate/bin/ssctl")
             .toAbsolutePath()
             .toString();
-    private static final String WITH_JVM = "srun() { " + SSCTL + " slurm srun \"$@\"; }; ";
+    private static final String WITH_JVM = "srun() { SSCTL_RESIDENT=0 " + SSCTL + " slurm srun \"$@\"; }; ";
+
+    private static final String FUNCTIONS = """
+            exec </dev/null
+            await() { until "$@"; do sleep 0.02; done; }
+            queue() { "$@" <&0 & await grep -qx sh /proc/$!/comm; }
+            """;
 
     @TempDir
-    Path directory;
+    static Path sockets;
 
+    private static Process service;
+
+    @TempDir
+    Path root;
+
+    private Path directory;
     private Shell shell;
+    private StepServer owner;
+
+    @BeforeAll
+    static void startService() throws IOException {
+        service = new ProcessBuilder(
+                        Path.of(SSCTL).resolveSibling("surestate-commands").toString(),
+                        "--socket",
+                        sockets + "/socket",
+                        "--until-input-ends")
+                .start();
+        await().atMost(SOON).until(() -> Files.exists(sockets.resolve("socket")));
+    }
+
+    @AfterAll
+    static void stopService() throws IOException, InterruptedException {
+        service.getOutputStream().close();
+        assertThat(service.waitFor()).isZero();
+    }
+
+    @AfterEach
+    void leaveJob() throws IOException {
+        owner.close();
+    }
+
+    /** Makes the next step the job's first. */
+    private void forgetSteps() throws IOException {
+        // This waits until the others are gone.
+        run("srun -c2 true");
+        owner.add(new TaskDirectory(root), List.of("n1"));
+        run("rm -rf .surestate-batch/step-*");
+    }
+
+    private Shell.Result run(String script) {
+        return shell.run(bash(FUNCTIONS + script), SOON.toSeconds());
+    }
+
+    private CompletableFuture<Boolean> reap(StepOwner.Question question, boolean reported) {
+        StepOwner.Remains remains = (StepOwner.Remains) question;
+        return CompletableFuture.supplyAsync(
+                () -> run("$SURESTATE_SCRIPTS/surestate-step reap main.0." + remains.step())
+                                .exit()
+                        == StepProtocol.REAPED);
+    }
 
     @BeforeEach
     void enterJob() throws IOException {
-        Path scripts = StepRuntime.install(directory.resolve("scripts"));
+        directory = Files.createDirectory(root.resolve("work"));
+        Path scripts = StepRuntime.install(root.resolve("scripts"));
+        owner = new StepServer(
+                task -> this::reap,
+                sockets::toString,
+                new SrunAllowance(() -> 0, (id, bytes) -> {}),
+                System::currentTimeMillis,
+                work -> new Thread(work).start());
+        owner.add(new TaskDirectory(root), List.of("n1"));
         Files.createDirectory(directory.resolve(".surestate"));
         Files.createDirectory(directory.resolve(".surestate-batch"));
         allocate("n1 slots=1\n", "host1", "2");
@@ -51,8 +124,8 @@ class LocalStepIT {
                 "SLURM_JOB_ID", "17",
                 "SLURM_JOB_NAME", "train",
                 "PATH", scripts + "/slurm:" + System.getenv("PATH")));
-        // Shows which command lines need a JVM.
-        variables.put("SSCTL", "echo");
+        variables.putAll(Map.of(
+                "SSCTL", SSCTL, "SURESTATE_TOKEN", root.toString(), "SSCTL_COMMANDS_SOCKET", "", "PERL_BADLANG", "0"));
         shell = new Shell(directory, variables);
     }
 
@@ -61,14 +134,8 @@ class LocalStepIT {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), addresses + "\n" + cpus + "\n\n\n");
     }
 
-    private Shell.Result run(String script) {
-        return shell.run(
-                bash("rm -rf .surestate-batch/step-* .surestate-batch/slots; exec </dev/null; " + script),
-                SOON.toSeconds());
-    }
-
     @Test
-    void aTaskFindsWhatItFindsUnderSsctl() {
+    void aTaskFindsWhatItFindsUnderSsctl() throws IOException {
         assertSameAsSsctl(
                 """
                 module() { echo loaded; }; export -f module; export PMI_RANK=3 SLURM_NTASKS=4 TEXT=$'a b\\nc'
@@ -88,7 +155,7 @@ class LocalStepIT {
             srun --exclusive -K sh -c 'kill -9 $$' ~ Killed by signal 9
             """)
     @Tag("slurm")
-    void optionsAndFailuresAreThoseOfSsctl(String script, String expected) {
+    void optionsAndFailuresAreThoseOfSsctl(String script, String expected) throws IOException {
         assertSameAsSsctl(script, expected);
     }
 
@@ -108,11 +175,6 @@ class LocalStepIT {
         Files.writeString(directory.resolve("wrapper"), "#!/bin/sh\nexec sh program\n");
 
         assertSameAsSsctl("chmod +x wrapper; " + script, expected);
-    }
-
-    @Test
-    void anotherShortOptionGoesToSsctlWithoutAWarning() {
-        assertThat(run("srun -v true 2>&1").output().strip()).isEqualTo("slurm srun -v true");
     }
 
     @Test
@@ -149,53 +211,12 @@ class LocalStepIT {
         assertThat(run("srun readlink /proc/self/fd/0 <&-").output()).isEqualTo("/dev/null\n");
     }
 
-    @Test
-    void everyVariableThatSetsAnOptionLeavesTheStepToSsctl() {
-        assertThat(InputVariables.ofSteps())
-                .isNotEmpty()
-                .allSatisfy(name ->
-                        assertThat(run(name + "=1 srun true").output()).as(name).startsWith("slurm srun"));
-    }
-
-    private void assertSameAsSsctl(String script, String... expected) {
+    private void assertSameAsSsctl(String script, String... expected) throws IOException {
         Shell.Result local = run(script);
 
-        assertThat(local.output()).contains(expected).doesNotContain("slurm srun");
+        assertThat(local.output()).contains(expected);
+        forgetSteps();
         assertThat(local).isEqualTo(run(WITH_JVM + script));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "srun",
-                "srun -n",
-                "srun -n2 true",
-                "srun -c3 true",
-                "srun -K0 true",
-                "srun --gpus=1 true",
-                "srun --label=x true",
-                "srun -o none true",
-                "srun true : -n1 true",
-                "srun --pty sh",
-                "SRUN_OUTPUT=x srun true",
-                "PYXIS_CONTAINER_IMAGE=x srun true",
-                "SURESTATE_NODE=n2 srun true",
-                "SLURM_HET_SIZE=2 srun true",
-                "PERL_UNICODE=A srun true"
-            })
-    void anyOtherStepIsLeftToSsctl(String command) {
-        assertThat(run(command).output()).startsWith("slurm srun");
-    }
-
-    @Test
-    void aJobOfSeveralNodesLeavesAStepToSsctlIfThisNodeIsBusyAndThereIsNoRelay() throws IOException {
-        allocate("n1 slots=1\nn2 slots=1\n", "host[1-2]", "1(x2)");
-
-        assertThat(run("srun true").output()).startsWith("slurm srun");
-        // This ssctl starts no step relay.
-        assertThat(run("srun -n1 sh -c 'echo first; env -u SURESTATE_STEP srun -n1 true'")
-                        .output())
-                .isEqualToNormalizingWhitespace("first slurm srun -n1 true");
     }
 
     @ParameterizedTest
@@ -214,104 +235,15 @@ class LocalStepIT {
         await().atMost(SOON).until(() -> second.text().contains("second"));
     }
 
-    /** Runs a script beside step 0, which holds both CPUs until {@code release}. {@code queue N COMMAND} waits for the ticket N. */
-    private String runFarm(String script) {
-        return run("""
-                await() { until "$@"; do sleep 0.02; done; }
-                parked() { grep -q surestate-park /proc/$1/comm; }
-                queue() { "${@:2}" & await eval "test -p .surestate-batch/queue-*/$1"; }
-                release() { : >end; }
-                export SLURM_MEM_PER_NODE=256; mkfifo end; srun -c2 sh -c 'touch full; cat end' & await test -e full
-                """ + script).output().replace(StepProtocol.SLOT_WAIT_MESSAGE + "\n", "");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void waitingStepsKeepTheirOrderAndAllThatTheyInherit(boolean canPark) {
-        assertThat(runFarm((canPark ? "" : "rm scripts/surestate-park; parked() { :; }; ") + """
-                module() { echo loaded; }; export -f module
-                for i in 1 2 3 4; do
-                  srun -c2 bash -c 'read -r i; echo $i $SLURM_STEPID $(module) $(cat <&7) ${PERL_BADLANG-unset}; exit $i' <<<$i 7<<<seven 2>/dev/null &
-                  pids[i]=$!; await eval "test -p .surestate-batch/queue-*/$i"
-                  ((i == 1)) || await parked $!
-                done
-                kill ${pids[2]}; wait ${pids[2]}; codes=$?
-                release; for i in 1 3 4; do wait ${pids[i]}; codes+=" $?"; done; echo $codes
-                """)
-                        .lines())
-                .containsExactly(
-                        "1 1 loaded seven unset", "3 2 loaded seven unset", "4 3 loaded seven unset", "143 1 3 4");
-    }
-
-    @Test
-    void aParkedSrunHasLessThan64KibibytesOfItsOwn() {
-        String kibibytes = runFarm("""
-                queue 1 srun true; queue 2 srun true
-                await eval 'awk "/^Name/ { name = \\$2 } /^RssAnon/ && name ~ /park/ { print \\$2; found = 1 } END { exit !found }" /proc/$!/status'
-                release; wait
-                """);
-
-        assertThat(Integer.parseInt(kibibytes.strip())).isLessThan(64);
-    }
-
-    @Test
-    void aStepThatWaitsHoldsUpNoSmallerOne() {
-        assertThat(run("""
-                mkfifo end; srun sh -c 'touch held; cat end' & until test -e held; do sleep 0.02; done
-                srun -c2 echo large & until test -p .surestate-batch/queue-*/1; do sleep 0.02; done
-                srun echo small; : >end; wait
-                """).output().replace(StepProtocol.SLOT_WAIT_MESSAGE + "\n", ""))
-                .isEqualTo("small\nlarge\n");
-    }
-
     @Test
     void immediateEndsTheWaitOfTheFirstAndOfAParkedStep() {
         String refusal =
                 "srun: error: Unable to create step for job 17: Requested nodes are busy, or the job cannot start yet";
 
         assertThat(runFarm("""
-                srun -I true; echo $?; queue 2 srun echo patient
+                srun -I true; echo $?; queue srun echo patient
                 SLURM_EXIT_IMMEDIATE=9 srun --immediate=1 true; echo $?; release; wait
                 """).lines()).containsExactly(refusal, "1", refusal, "9", "patient");
-    }
-
-    @Test
-    void theEndOfTheJobStartsNoWaitingStep() {
-        assertThat(runFarm("""
-                queue 1 srun true; first=$!; queue 2 srun true; await parked $!
-                mv .surestate-batch/allocation .; kill $first; wait $!; echo $?; release; wait
-                """).lines()).containsExactly("ssctl: srun: the job has ended", "1");
-    }
-
-    @Test
-    @Tag("slurm")
-    void onlyTheFirstOfTheStepsThatNeedSsctlHasAJvmAndEachAnnouncesItsWaitOnce() {
-        assertThat(runFarm("export SSCTL=" + SSCTL + "\n" + """
-                for i in 1 2 3; do queue $i srun -n2 sh -c 'echo $SLURM_STEPID${SURESTATE_SRUN_WAITED_MILLIS-}' 2>$i.err; pids[i]=$!; done
-                for i in 1 2 3; do await test -s $i.err; done
-                await parked ${pids[2]}; await parked ${pids[3]}; cat /proc/${pids[1]}/comm
-                srun -n2 -I true 2>&1 | grep -o 'Unable to create step'
-                release; wait; cat ?.err | wc -l
-                """).lines())
-                .startsWith("java", "Unable to create step")
-                .endsWith("3")
-                .containsExactlyInAnyOrder("java", "Unable to create step", "1", "1", "2", "2", "3", "3", "3");
-    }
-
-    @Test
-    void aParkedSrunOfARunningTaskPassesOnSignalsAndTheExitCode() {
-        assertThat(run("""
-                await() { until "$@"; do sleep 0.02; done; }
-                parked() { grep -q surestate-park /proc/$1/comm; }
-                perl -MFcntl -e 'open F, "+>>.surestate-batch/slots"; fcntl F, F_SETLK, $_ = pack "ssx4qqix4", F_WRLCK, 0, 1 << 50, 0, 0;
-                  open G, ">locked"; sleep' & locks=$!; await test -e locked
-                begin() {
-                  srun sh -c 'trap "exit 4" USR1; trap "echo saved; exit" TERM; touch runs; while :; do sleep 0.02; done 2>/dev/null' 2>/dev/null &
-                  await test -e runs; rm runs; await parked $!
-                }
-                begin; kill -USR1 $!; wait $!; echo $?
-                begin; kill $!; wait $!; echo $?; kill $locks
-                """).output().lines()).containsExactly("4", "saved", "143");
     }
 
     @Test
@@ -324,5 +256,84 @@ class LocalStepIT {
 
         assertThat(srun.process().waitFor()).isEqualTo(143);
         assertThat(directory.resolve("saved")).exists();
+    }
+
+    /** Runs a script beside step 0, which holds both CPUs until {@code release}. */
+    private String runFarm(String script) {
+        return run("""
+                release() { : >end; }
+                mkfifo end; srun -c2 sh -c 'touch full; cat end' & await test -e full
+                """ + script).output().replace(StepProtocol.SLOT_WAIT_MESSAGE + "\n", "");
+    }
+
+    @Test
+    void waitingStepsKeepTheirOrderAndAllThatTheyInherit() {
+        assertThat(runFarm("""
+                module() { echo loaded; }; export -f module
+                for i in 1 2 3 4; do
+                  queue srun -c2 bash -c 'read -r i; echo $i $SLURM_STEPID $(module) $(cat <&7) $(ls /proc/self/fd); exit $i' <<<$i 7<<<seven 2>/dev/null
+                  pids[i]=$!
+                done
+                kill ${pids[2]}; wait ${pids[2]}; codes=$?
+                release; for i in 1 3 4; do wait ${pids[i]}; codes+=" $?"; done; echo $codes
+                """).lines())
+                .containsExactly(
+                        "1 1 loaded seven 0 1 2 3 7",
+                        "3 2 loaded seven 0 1 2 3 7",
+                        "4 3 loaded seven 0 1 2 3 7",
+                        "143 1 3 4");
+    }
+
+    @Test
+    void aStepThatWaitsHoldsUpNoSmallerOne() {
+        assertThat(run("""
+                mkfifo end; srun sh -c 'touch held; cat end' & await test -e held
+                queue srun -c2 echo large 2>/dev/null; srun echo small; : >end; wait
+                """).output()).isEqualTo("small\nlarge\n");
+    }
+
+    @Test
+    void aBurstOfStepsNeverSharesAGpu() throws IOException {
+        Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n8\n3\n\n");
+
+        assertThat(run("""
+                export CUDA_VISIBLE_DEVICES=a,b,c
+                for i in $(seq 30); do srun --gpus=1 sh -c 'flock -n $CUDA_VISIBLE_DEVICES sleep 0.05 && echo $SLURM_STEPID' 2>/dev/null & done | sort -u | wc -l
+                """).output()).isEqualTo("30\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '"', textBlock = """
+            A=$'gr\\xfcn' srun -t 5 sh -c 'printf %s "$A$0" | od -An -tx1' $'\\xe9' ~ 67 72 fc 6e e9
+            mkdir $'\\xe9'; cd $'\\xe9'; echo old >$'\\xfc'; srun -t 5 -o $'\\xfc' echo new; cat * ~ new
+            srun -t 5 cat <(echo piped) ~ piped
+            diff <(grep SigIgn /proc/self/status) <(srun -t 5 grep SigIgn /proc/self/status) && echo same ~ same
+            PERL5OPT=-Mabsent PERLIO=:utf8 PERL_UNICODE=SDA srun -n2 printenv PERL5OPT | uniq ~ -Mabsent
+            PATH=$SURESTATE_SCRIPTS/slurm TZ=AAA3BBB JAVA_TOOL_OPTIONS=-Da=b srun /bin/echo @file ~ @file
+            seq 900000 | srun -n2 wc -l | xargs ~ 900000 900000
+            seq 3 >in; srun -n2 -i in wc -l | xargs ~ 3 3
+            srun -n2 touch made >&- 2>&-; echo $? made* ~ 0 made
+            srun -n2 sh -c 'readlink /proc/$(cut -d\\  -f4 /proc/$PPID/stat)/exe' | grep -c perl ~ 2
+            """)
+    void noOptionOrVariableChangesWhatATaskInherits(String script, String expected) {
+        assertThat(run(script).output().strip()).isEqualTo(expected);
+    }
+
+    @Test
+    void anSrunOfAnEarlierReleaseKeepsTheWholeJobOnItsLocks() {
+        assertThat(run("printf 7 >.surestate-batch/slots; srun printenv SLURM_STEPID")
+                        .output())
+                .isEqualTo("7\n");
+    }
+
+    @Test
+    void signalsReachTheTaskAndStrictModeNeedsASecondInterrupt() {
+        assertThat(run("""
+                set -m
+                SLURM_SURESTATE_STRICT=1 srun sh -c 'trap "exit 4" USR1; touch runs; while :; do sleep 0.02; done' 2>said &
+                set +m; await test -e runs; kill -INT $!; await test -s said; kill -USR1 $!; wait $!; echo $?; head -2 said
+                """).output().lines())
+                .containsExactly(
+                        "4", "srun: interrupt (one more within 1 sec to abort)", "srun: StepId=17.0 task 0: running");
     }
 }

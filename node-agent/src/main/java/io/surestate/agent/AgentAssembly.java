@@ -39,6 +39,8 @@ import io.surestate.agent.stage.Prestart;
 import io.surestate.agent.stage.TaskRunner;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.agent.staging.Staging;
+import io.surestate.agent.step.owner.StepServer;
+import io.surestate.agent.step.owner.StepsStage;
 import io.surestate.agent.supervision.ProcessDriver;
 import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.agent.usage.UsageMeter;
@@ -79,6 +81,8 @@ final class AgentAssembly {
     private final HooksAssembly hooks;
     private final NetworkSegments segments;
     private final Optional<LoginStage> logins;
+    private final TaskExec exec;
+    private final StepServer steps;
 
     private AgentAssembly(AgentContext agent, List<DeviceSource> sources, ProcessScans scans) throws IOException {
         this.scans = scans;
@@ -102,6 +106,8 @@ final class AgentAssembly {
         this.logins =
                 agent.tls().map(tls -> new LoginStage(LoginStage.SOCKET, settings.servers(), tls, threads.commands()));
         this.client = agent.newClient();
+        this.exec = new TaskExec(ContainersAssembly.stepImages(agent.config(), settings), scans.table());
+        this.steps = StepsAssembly.of(agent, settings, identity, exec, clock);
     }
 
     /**
@@ -131,6 +137,7 @@ final class AgentAssembly {
         stages.add(new NetworkStage(segments, threads.commands()));
         stages.add(new SecretsStage(new SecretStore(identity.nodeId()), threads.commands()));
         logins.ifPresent(stages::add);
+        stages.add(new StepsStage(steps, settings.tasksDir(), threads.commands()));
         stages.add(new ReadinessStage(new NetworkProber(threads.commands())));
         return stages;
     }
@@ -169,11 +176,7 @@ final class AgentAssembly {
                         watchdog(ownWatchdog),
                         new TaskStreams(
                                 output,
-                                new ExecSessions(
-                                        link::channel,
-                                        new TaskExec(
-                                                ContainersAssembly.stepImages(agent.config(), settings), scans.table()),
-                                        threads.commands()),
+                                new ExecSessions(link::channel, exec, threads.commands()),
                                 new ArchiveStreams(link::channel, new TaskArchive(settings), threads.commands())),
                         node.devices()::snapshot,
                         telemetry(usage),
@@ -182,7 +185,7 @@ final class AgentAssembly {
                         () -> images.map(ImagePulls::resolutions).orElse(List.of()),
                         progress),
                 0);
-        List<AutoCloseable> owned = new ArrayList<>(List.of(client, driver));
+        List<AutoCloseable> owned = new ArrayList<>(List.of(client, driver, steps));
         logins.ifPresent(owned::add);
         node.serveMetrics().ifPresent(owned::add);
         return new AgentProcess(threads, clock, List.of(core), running::refresh, output, owned);

@@ -30,7 +30,7 @@ public enum StepExec {
     private static StepExec ofMode(String mode) {
         return switch (mode) {
             case "feed" -> FEED;
-            case "stop" -> CONTROL;
+            case "stop", "ask" -> CONTROL;
             case "reap" -> REAP;
             default -> LAUNCH;
         };

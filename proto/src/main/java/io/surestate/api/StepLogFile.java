@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 
 /** Follows the {@link StepLog} in a task's own directory. The agent reads it as root, so it follows no link. Thread-safe. */
 public final class StepLogFile {
@@ -18,10 +19,25 @@ public final class StepLogFile {
 
     private final Path file;
     private final StepLog log = new StepLog();
+    private final Consumer<String> reader;
     private long offset;
 
     public StepLogFile(Path taskDirectory) {
         this.file = taskDirectory.resolve(StepProtocol.STEP_LOG_FILE);
+        this.reader = log::add;
+    }
+
+    /** Passes the lines to a reader instead of folding them. */
+    public StepLogFile(Path taskDirectory, Consumer<String> reader) {
+        this.file = taskDirectory.resolve(StepProtocol.STEP_LOG_FILE);
+        this.reader = reader;
+    }
+
+    /** Reads what was added, and returns whether that was anything. */
+    public synchronized boolean advance() {
+        long before = offset;
+        read();
+        return offset > before;
     }
 
     /** Reads what was added, and returns the records of a task that runs. */
@@ -60,7 +76,7 @@ public final class StepLogFile {
         while (whole > 0 && chunk.get(whole - 1) != '\n') {
             whole--;
         }
-        new String(chunk.array(), 0, whole, StandardCharsets.UTF_8).lines().forEach(log::add);
+        new String(chunk.array(), 0, whole, StandardCharsets.UTF_8).lines().forEach(reader);
         int passed = whole == 0 && length == CHUNK_BYTES ? length : whole;
         offset += passed;
         return passed > 0;

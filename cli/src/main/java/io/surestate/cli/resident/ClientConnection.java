@@ -24,10 +24,13 @@ final class ClientConnection {
         try (channel) {
             channel.configureBlocking(true);
             Frames.Frame first = streams.greet(host.greetingBytes());
-            if (first.type() != Frames.REQUEST || !slot.take(first.payload().remaining())) {
+            boolean step = first.type() == Frames.STEP_REQUEST;
+            if ((first.type() != Frames.REQUEST && !step)
+                    || !slot.take(first.payload().remaining())) {
                 return false;
             }
-            RemoteCaller caller = new RemoteCaller(ClientRequest.parse(first.payload()), streams, threads, host, slot);
+            RemoteCaller caller =
+                    new RemoteCaller(ClientRequest.parse(first.payload(), step), streams, threads, host, slot);
             Thread command = threads.newThread(() -> closeAfter(() -> run(caller)));
             command.start();
             try {
@@ -78,6 +81,9 @@ final class ClientConnection {
                 } else if (frame.type() == Frames.TRAP) {
                     threads.signal(
                             StandardCharsets.US_ASCII.decode(frame.payload()).toString());
+                } else if (frame.type() == Frames.CHILD_EXIT && frame.payload().hasRemaining()) {
+                    streams.childExit()
+                            .complete(Byte.toUnsignedInt(frame.payload().get()));
                 } else if (frame.type() != Frames.SIGNAL) {
                     streams.answer(frame);
                 } else if (!signalled) {

@@ -1,6 +1,7 @@
 package io.surestate.cli.resident;
 
 import io.surestate.command.Account;
+import io.surestate.command.RawText;
 import io.surestate.command.StandardInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * what the client could decide in a JVM of its own.
  *
  * @param mounts names its mount namespace
+ * @param step says that it is the thin srun of a batch job, whose arguments and variables are {@link RawText}
  */
 record ClientRequest(
         Account account,
@@ -25,7 +27,8 @@ record ClientRequest(
         StandardInput input,
         String mounts,
         List<String> arguments,
-        Map<String, String> environment) {
+        Map<String, String> environment,
+        boolean step) {
     private static final int FACTS = 7;
     private static final int WORDS_MAX = 100_000;
 
@@ -34,8 +37,10 @@ record ClientRequest(
      * arguments, the arguments, and the name and value of each variable, separated by NUL. Throws for bytes that a JVM of
      * the client's own might decode differently.
      */
-    static ClientRequest parse(ByteBuffer payload) throws IOException {
-        String text = StandardCharsets.UTF_8.decode(payload).toString();
+    static ClientRequest parse(ByteBuffer payload, boolean step) throws IOException {
+        String text = step
+                ? RawText.decode(payload)
+                : StandardCharsets.UTF_8.decode(payload).toString();
         List<String> words = List.of(text.split("\0", WORDS_MAX));
         if (words.size() == WORDS_MAX) {
             throw new IOException("too many arguments and variables");
@@ -47,7 +52,12 @@ record ClientRequest(
             for (int i = end; i < words.size(); i += 2) {
                 environment.put(words.get(i), words.get(i + 1));
             }
-            if (!text.chars().allMatch(letter -> letter < 0x80) && !usesUtf8(environment)) {
+            if (step
+                    && !(arguments.subList(0, 2).equals(List.of("slurm", "srun"))
+                            && environment.containsKey("SURESTATE_HOSTFILE"))) {
+                throw new IOException("no step");
+            }
+            if (!step && !text.chars().allMatch(letter -> letter < 0x80) && !usesUtf8(environment)) {
                 throw new IOException("another encoding");
             }
             return new ClientRequest(
@@ -56,7 +66,8 @@ record ClientRequest(
                     StandardInput.valueOf(words.get(4)),
                     words.get(5),
                     arguments,
-                    environment);
+                    environment,
+                    step);
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw new IOException("malformed request", malformed);
         }
@@ -72,10 +83,10 @@ record ClientRequest(
                         .allMatch(locale -> locale.matches("(?i)C|POSIX|.*UTF-?8.*"));
     }
 
-    /** Empty if only the C library can interpret {@code TZ}. */
+    /** Returns empty if only the C library can interpret {@code TZ}. A step uses no local times. */
     Optional<ZoneId> zone() {
         String name = environment.getOrDefault("TZ", "").replaceFirst("^:?(posix/)?", "");
-        if (name.isEmpty() || name.equals("/etc/localtime")) {
+        if (step || name.isEmpty() || name.equals("/etc/localtime")) {
             return Optional.of(ZoneId.systemDefault());
         }
         return ZoneId.getAvailableZoneIds().contains(name) ? Optional.of(ZoneId.of(name)) : Optional.empty();

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Frames to a client, and its answers: at most one question, and one read of its input, at a time. Thread-safe. */
@@ -20,6 +21,7 @@ final class ClientStreams {
     private final Queue<Frames.Frame> input = new ArrayDeque<>();
     private final Object asking = new Object();
     private final AtomicInteger waiting = new AtomicInteger();
+    private final CompletableFuture<Integer> childExit = new CompletableFuture<>();
     private boolean disconnected;
 
     ClientStreams(Frames frames) {
@@ -125,8 +127,16 @@ final class ClientStreams {
         notifyAll();
     }
 
-    synchronized void disconnect() {
-        disconnected = true;
-        notifyAll();
+    /** Completes with the exit code of the client's child, or fails when the client is gone. */
+    CompletableFuture<Integer> childExit() {
+        return childExit;
+    }
+
+    void disconnect() {
+        synchronized (this) {
+            disconnected = true;
+            notifyAll();
+        }
+        childExit.cancel(false);
     }
 }

@@ -14,6 +14,9 @@ import java.util.random.RandomGenerator;
 final class Dispatcher {
     /** Each may buffer some megabytes of input. Further ones run in their own processes. */
     static final int ATTACHED_MAX = 32;
+
+    /** The slots of their job usually allow fewer steps. */
+    static final int STEPS_MAX = 2_048;
     /** A short command ends when so many ticks have found it waiting for its client, which may be suspended. */
     static final int CLIENT_TICKS_MAX = 90;
 
@@ -81,8 +84,8 @@ final class Dispatcher {
         }
     }
 
-    private synchronized boolean attach(Call call) {
-        if (running.stream().filter(other -> other.attached).count() >= ATTACHED_MAX) {
+    private synchronized boolean attach(Call call, boolean step) {
+        if (running.stream().filter(other -> other.attached).count() >= (step ? STEPS_MAX : ATTACHED_MAX)) {
             return false;
         }
         call.attached = true;
@@ -142,8 +145,8 @@ final class Dispatcher {
         }
 
         @Override
-        public boolean attach() {
-            return Dispatcher.this.attach(this);
+        public boolean attach(boolean step) {
+            return Dispatcher.this.attach(this, step);
         }
 
         @Override

@@ -16,6 +16,15 @@ final class Frames {
     static final char BUSY = 'B';
     /** From the client: a {@link ClientRequest}. */
     static final char REQUEST = 'Q';
+
+    /** The thin srun of a batch job sends its request as this type. */
+    static final char STEP_REQUEST = 'R';
+
+    /** This asks such a client for an operation of {@link RemoteSrun}. */
+    static final char STEP = 'Z';
+
+    /** Such a client reports the exit code of its child with this, as one byte. */
+    static final char CHILD_EXIT = 'C';
     /** From the client and back, or to a client that waits for its turn: shows that the process still responds. */
     static final char PING = 'P';
     /** The command must start over: in the user's resident process if the payload is {@code user}, else in a new JVM. */

@@ -9,6 +9,8 @@ import io.surestate.client.Endpoint;
 import io.surestate.command.Account;
 import io.surestate.command.Caller;
 import io.surestate.command.FileStatus;
+import io.surestate.command.RawText;
+import io.surestate.command.SrunProcess;
 import io.surestate.command.StandardInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +46,10 @@ final class RemoteCaller implements Caller {
 
     /** Returns the exit code, or empty if the command is left to the client. */
     OptionalInt run() {
-        // System properties hold for a whole JVM.
-        if (request.hasArgumentFile()
-                || !JavaOptions.properties(request.environment()).isEmpty()) {
+        // System properties hold for a whole JVM. In a step, they are meant for its tasks.
+        if (!request.step()
+                && (request.hasArgumentFile()
+                        || !JavaOptions.properties(request.environment()).isEmpty())) {
             return OptionalInt.empty();
         }
         int code = new Invocation(
@@ -102,7 +105,7 @@ final class RemoteCaller implements Caller {
     }
 
     private byte[] ask(char type, String question) throws IOException {
-        return streams.ask(type, question.getBytes(StandardCharsets.UTF_8));
+        return streams.ask(type, request.step() ? RawText.encode(question) : question.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Later, a command reads only its token again, and keeps just the last. */
@@ -124,11 +127,17 @@ final class RemoteCaller implements Caller {
     }
 
     @Override
+    public Optional<SrunProcess.ThinClient> thinSrun() {
+        return request.step() ? Optional.of(new RemoteSrun(streams)) : Optional.empty();
+    }
+
+    @Override
     public boolean isLocal(Path file) {
         Path normal = file.normalize();
         return !host.shared()
                 && request.mounts().equals(host.mounts())
                 && file.isAbsolute()
+                && !RawText.hasRawBytes(file.toString())
                 && !normal.startsWith("/proc")
                 && (!normal.startsWith("/dev") || normal.startsWith("/dev/shm"));
     }
@@ -142,7 +151,10 @@ final class RemoteCaller implements Caller {
 
     @Override
     public void begin(String command) {
-        switch (CommandTable.placeOf(command.replaceFirst("^ssctl ", ""))) {
+        // A step attaches only once it knows that it needs other nodes.
+        switch (request.step()
+                ? CommandTable.Place.SERVICE
+                : CommandTable.placeOf(command.replaceFirst("^ssctl ", ""))) {
             case SERVICE -> {}
             case RESIDENT -> attach();
             case OWN -> requireOwnProcess();
@@ -157,7 +169,7 @@ final class RemoteCaller implements Caller {
     @Override
     public void attach() {
         if (!state.isAttachable()) {
-            if (!host.outlasts(this) || !slot.attach()) {
+            if (!host.outlasts(this) || !slot.attach(request.step())) {
                 throw state.abandon(beyondThisProcess());
             }
             state.attach();
@@ -169,10 +181,10 @@ final class RemoteCaller implements Caller {
         state.beforeCall(changes);
     }
 
-    /** An attached command has connections of its own, which follow renewed certificates. */
+    /** An attached command has connections of its own, which follow renewed certificates. The steps of a job share theirs. */
     @Override
     public ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
-        if (state.isAttachable()) {
+        if (state.isAttachable() && !request.step()) {
             return SELF.client(servers, random, credentials);
         }
         return slot.client(servers, random, credentials, (method, bytes) -> {

@@ -1,10 +1,12 @@
 package io.surestate.cli.resident;
 
+import io.surestate.command.Caller;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.logging.LogManager;
 
 /** The entry point of a user's resident process. Its standard input is the listening socket. */
@@ -27,7 +29,11 @@ public final class ResidentMain {
         try (ResidentServer server =
                 new ResidentServer((ServerSocketChannel) System.inheritedChannel(), Path.of(args[0]), host)) {
             server.stopOnErrors();
-            if (!inJob) {
+            if (inJob) {
+                // A signal to all processes of the job is meant for its tasks, whose last output is still to be copied.
+                Caller.SELF.trapSignals(List.of("HUP", "INT", "USR1", "USR2"), name -> {});
+                server.finishOnSignal();
+            } else {
                 makeArchive(Path.of(args[1]));
             }
             server.serve((idle, hasServed) -> idle.compareTo(idleMax) > 0

@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Accepts clients until its lifetime is over, or its socket, its program, Java or the time zone has been replaced. */
@@ -29,6 +30,7 @@ final class ResidentServer implements AutoCloseable {
     private final List<Object> socketIdentity;
     private final List<List<Object>> installation;
     private final Dispatcher dispatcher;
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private volatile boolean stopping;
 
     /** Says when a process that nobody needs should exit. */
@@ -87,6 +89,14 @@ final class ResidentServer implements AutoCloseable {
         }
     }
 
+    /** Has SIGTERM wait for the commands that are running. */
+    void finishOnSignal() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            stop();
+            closed.join();
+        }));
+    }
+
     /** Makes {@link #serve} return. Any thread. */
     void stop() {
         stopping = true;
@@ -143,6 +153,8 @@ final class ResidentServer implements AutoCloseable {
                 dispatcher.close();
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
+            } finally {
+                closed.complete(true);
             }
         }
     }

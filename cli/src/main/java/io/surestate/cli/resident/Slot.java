@@ -19,7 +19,7 @@ interface Slot {
     void awaitTurn() throws InterruptedException;
 
     /** Makes the command one of those that stay attached to a job, which hold up no other; false if there are too many. */
-    boolean attach();
+    boolean attach(boolean step);
 
     /** As {@link ConnectionPool#client}. */
     ClusterClient client(

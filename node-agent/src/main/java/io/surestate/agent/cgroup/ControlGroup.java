@@ -37,6 +37,9 @@ public interface ControlGroup {
     /** Blocks forks, and kills all its processes at once if the kernel supports that. */
     void blockForks() throws IOException;
 
+    /** Changes the memory limit of a cgroup that exists. */
+    void setMemoryLimit(long bytes) throws IOException;
+
     /** Its memory pressure so far. */
     Shortage shortage();
 

@@ -104,6 +104,14 @@ final class GroupV1 implements ControlGroup {
     }
 
     @Override
+    public void setMemoryLimit(long bytes) throws IOException {
+        Path memory = directories.get("memory");
+        if (memory != null) {
+            new MemoryV1(memory).setLimit(bytes);
+        }
+    }
+
+    @Override
     public List<Path> procsFiles() {
         return directories.values().stream()
                 .filter(Files::isDirectory)

@@ -58,6 +58,11 @@ final class GroupV2 implements ControlGroup {
     }
 
     @Override
+    public void setMemoryLimit(long bytes) throws IOException {
+        GroupDirectory.set(directory, "memory.max", Long.toString(bytes));
+    }
+
+    @Override
     public List<Path> procsFiles() {
         return List.of(directory.resolve(GroupDirectory.PROCESSES));
     }

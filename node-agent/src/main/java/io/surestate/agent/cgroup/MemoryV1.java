@@ -18,11 +18,17 @@ record MemoryV1(Path directory) {
         }
         Files.createDirectories(directory);
         if (limitBytes > 0) {
-            GroupDirectory.set(directory, "memory.limit_in_bytes", Long.toString(limitBytes));
-            GroupDirectory.setIfSupported(directory, MEMORY_AND_SWAP, Long.toString(limitBytes));
+            setLimit(limitBytes);
             // Prevents swapping at the limit on kernels without swap accounting too.
             GroupDirectory.setIfSupported(directory, "memory.swappiness", "0");
         }
+    }
+
+    /** The kernel refuses a limit below what the task uses. */
+    void setLimit(long limitBytes) throws IOException {
+        GroupDirectory.setIfSupported(directory, MEMORY_AND_SWAP, "-1");
+        GroupDirectory.set(directory, "memory.limit_in_bytes", Long.toString(limitBytes));
+        GroupDirectory.setIfSupported(directory, MEMORY_AND_SWAP, Long.toString(limitBytes));
     }
 
     Shortage shortage() {

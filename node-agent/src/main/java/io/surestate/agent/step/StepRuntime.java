@@ -2,7 +2,6 @@ package io.surestate.agent.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Scripts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,11 +50,7 @@ public final class StepRuntime {
     static Path install(Path scripts, StepModules modules) throws IOException {
         Path directory = scripts.toAbsolutePath().resolve(PREFIX + modules.version());
         write(directory, modules);
-        Optional<byte[]> park = ParkProgram.of(System.getProperty("os.arch"));
-        if (park.isPresent()) {
-            DurableFiles.replace(directory.resolve(ParkProgram.NAME), park.get());
-            Scripts.makeExecutable(directory.resolve(ParkProgram.NAME));
-        }
+
         // Containers of steps mount something on these, each in a mount namespace of its own.
         for (String mountPoint : List.of("mounts", "mounts/agent", "mounts/container")) {
             Scripts.makeExecutable(Files.createDirectories(scripts.resolve(mountPoint)));

@@ -135,7 +135,7 @@ class StepModesTest extends StepFixture {
         Result result = result(step("", "signal", "s"));
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.output()).contains("usage: surestate-step attach|feed|");
+        assertThat(result.output()).contains("usage: surestate-step ask|attach|feed|");
     }
 
     @Test

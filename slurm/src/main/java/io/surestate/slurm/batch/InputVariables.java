@@ -22,13 +22,6 @@ public final class InputVariables {
 
     private InputVariables() {}
 
-    /** Returns the names of the variables that srun reads wherever it runs. */
-    public static List<String> ofSteps() {
-        return OF_STEPS.stream()
-                .flatMap(scope -> SbatchOptions.SRUN.variables(scope).keySet().stream())
-                .toList();
-    }
-
     /** Reads the variables of sbatch or salloc. */
     static SlurmOptions ofJob(OptionSyntax syntax, Map<String, String> environment) {
         SlurmOptions options = new SlurmOptions(syntax);

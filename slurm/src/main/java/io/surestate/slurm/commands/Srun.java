@@ -96,6 +96,7 @@ final class Srun extends SlurmCommand {
     private int launch(List<String> words) {
         SlurmOptions options = Components.parseStep(words, context.environment().containsKey("SLURM_HET_SIZE"));
         if (options.has(JobOption.LIST_COMPONENTS)) {
+            context.caller().requireOwnProcess();
             JobAllocation.find(context.environment())
                     .ifPresent(job ->
                             JobComponents.read(job, connection).describe().forEach(context.out()::println));
@@ -117,17 +118,18 @@ final class Srun extends SlurmCommand {
         }
         Submitter submitter = Submitter.of(context, "srun");
         SbatchOptions.completeForSrun(options, submitter);
-        if (needsOwnProcess(options)) {
+        Optional<JobAllocation> allocation = JobAllocation.find(context.environment(), context.caller())
+                .filter(own -> options.has(JobOption.JOINED)
+                        || options.get(JobOption.JOBID).stream()
+                                .allMatch(id -> own.uidIfNamed(id).isPresent()))
+                .map(own -> options.has(JobOption.JOBID) ? own.withSlurmVariables() : own);
+        boolean thinStep = allocation.isPresent() && context.caller().thinSrun().isPresent();
+        if (thinStep ? options.has(JobOption.PTY) : needsOwnProcess(options)) {
             context.caller().requireOwnProcess();
         }
         if (!context.environment().containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
             log(options).listOptions();
         }
-        Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
-                .filter(own -> options.has(JobOption.JOINED)
-                        || options.get(JobOption.JOBID).stream()
-                                .allMatch(id -> own.uidIfNamed(id).isPresent()))
-                .map(own -> options.has(JobOption.JOBID) ? own.withSlurmVariables() : own);
         if (allocation.isPresent() || options.has(JobOption.JOBID)) {
             options.refuse(JobOption.IMAGE_PULL_SECRET, "none within a job; give it to sbatch or salloc");
         }

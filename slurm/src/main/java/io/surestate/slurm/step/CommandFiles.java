@@ -1,53 +1,60 @@
 package io.surestate.slurm.step;
 
 import io.surestate.api.StepProtocol;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.surestate.command.Caller;
+import io.surestate.command.FileStatus;
+import io.surestate.command.SrunProcess;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds and searches the files that the command of a step names. {@code Step::CommandFiles} reads the same files.
+ * Finds and searches the files that the command of a step names, as its srun sees them.
  *
  * @param path has the directories of {@code PATH}
  * @param directory is the working directory of the tasks
  */
-record CommandFiles(List<Path> path, Path directory) {
-    static CommandFiles of(String path, Path directory) {
+record CommandFiles(Caller caller, SrunProcess srun, List<Path> path, Path directory) {
+    private static final Pattern ELF = Pattern.compile("\\x7fELF");
+    private static final int ELF_MAGIC_BYTES = 4;
+
+    static CommandFiles of(JobAllocation job, SrunProcess srun, Path directory) {
         return new CommandFiles(
-                Stream.of(path.split(":", -1)).map(directory::resolve).toList(), directory);
+                job.caller(),
+                srun,
+                Stream.of(job.variable("PATH").split(":", -1))
+                        .map(directory::resolve)
+                        .toList(),
+                directory);
     }
 
-    /** Returns whether a word of the command, its program or a file among its first arguments contains this text. */
-    boolean mention(List<String> command, String text) {
-        if (command.stream().anyMatch(word -> word.contains(text))
-                || programHead(command).contains(text)) {
-            return true;
-        }
-        for (String word : command.stream()
-                .skip(1)
-                .limit(StepProtocol.COMMAND_WORDS_SEARCHED)
-                .toList()) {
-            if (head(find(word), StepProtocol.SCRIPT_BYTES_SEARCHED).contains(text)) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns whether a word of the command, its program or a file among its first arguments has a match. */
+    boolean mention(List<String> command, Pattern text) {
+        return command.stream().anyMatch(text.asPredicate())
+                || has(find(command.get(0)), text)
+                || command.stream()
+                        .skip(1)
+                        .limit(StepProtocol.COMMAND_WORDS_SEARCHED)
+                        .flatMap(word -> find(word).stream())
+                        .anyMatch(file -> srun.contains(file, StepProtocol.SCRIPT_BYTES_SEARCHED, text));
     }
 
-    /** Returns the start of the command's program, which has the names of its libraries. */
-    String programHead(List<String> command) {
-        return head(command.stream().findFirst().flatMap(this::find), StepProtocol.PROGRAM_BYTES_SEARCHED);
+    /** Searches the start of a program, which has the names of its libraries. */
+    boolean has(Optional<Path> program, Pattern pattern) {
+        return program.filter(file -> srun.contains(file, StepProtocol.PROGRAM_BYTES_SEARCHED, pattern))
+                .isPresent();
     }
 
-    /** Returns the start of a script, which is not looked for on {@code PATH}. */
-    String scriptHead(String name) {
-        return head(file(directory, name), StepProtocol.PROGRAM_BYTES_SEARCHED);
+    boolean isBinary(Optional<Path> program) {
+        return program.filter(file -> srun.contains(file, ELF_MAGIC_BYTES, ELF)).isPresent();
+    }
+
+    /** Finds a script, which is not looked for on {@code PATH}. */
+    Optional<Path> script(String name) {
+        return file(directory, name);
     }
 
     Optional<Path> find(String program) {
@@ -56,23 +63,22 @@ record CommandFiles(List<Path> path, Path directory) {
                 .findFirst();
     }
 
-    private static Optional<Path> file(Path directory, String name) {
-        try {
-            return Optional.of(directory.resolve(name)).filter(Files::isRegularFile);
-        } catch (InvalidPathException noFileName) {
-            return Optional.empty();
-        }
+    boolean exists(Path file) {
+        return caller.status(file).isPresent();
     }
 
-    /** A file that cannot be read says nothing about the command. Its task reports that, if it matters. */
-    private static String head(Optional<Path> file, int bytes) {
-        if (file.isEmpty()) {
-            return "";
-        }
-        try (InputStream in = Files.newInputStream(file.get())) {
-            return new String(in.readNBytes(bytes), StandardCharsets.ISO_8859_1);
-        } catch (IOException unreadable) {
-            return "";
+    boolean isExecutable(Path file) {
+        return caller.status(file).filter(FileStatus::isExecutable).isPresent();
+    }
+
+    private Optional<Path> file(Path parent, String name) {
+        try {
+            return Optional.of(parent.resolve(name))
+                    .filter(file -> caller.status(file)
+                            .filter(FileStatus::isRegularFile)
+                            .isPresent());
+        } catch (InvalidPathException noFileName) {
+            return Optional.empty();
         }
     }
 }

@@ -38,7 +38,7 @@ public final class InputChunks {
     }
 
     public static InputChunks ofFile(CliContext context, Path file) {
-        context.caller().requireOwnProcess();
+        context.caller().requireLocal(file);
         try {
             return start(context, Files.newInputStream(file), false);
         } catch (IOException unreadable) {

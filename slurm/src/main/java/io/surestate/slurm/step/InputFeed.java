@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -41,13 +42,16 @@ public final class InputFeed {
         this.call = call;
     }
 
-    static InputFeed local(Path program, String step) {
+    static InputFeed local(Path program, String step, Map<String, String> variables) {
         return new InputFeed(step, (arguments, chunk) -> {
             try {
-                Process feed = new ProcessBuilder(Stream.concat(Stream.of(program.toString()), arguments.stream())
-                                .toList())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+                ProcessBuilder builder = new ProcessBuilder(
+                                Stream.concat(Stream.of(program.toString()), arguments.stream())
+                                        .toList())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT);
+                // A resident process does not have the variables of the job.
+                builder.environment().putAll(variables);
+                Process feed = builder.start();
                 try (OutputStream input = feed.getOutputStream()) {
                     chunk.writeTo(input);
                 }

@@ -3,8 +3,7 @@ package io.surestate.slurm.step;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ExecStart;
-import io.surestate.client.Credentials;
-import io.surestate.client.Endpoint;
+import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -12,9 +11,7 @@ import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.TaskCounts;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +27,8 @@ import java.util.stream.Stream;
  *
  * @param state the directory of those files
  */
-public record JobAllocation(Map<String, String> environment, Path state, List<Host> hosts) {
-    /** This is long enough for a task that is about to start. */
-    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
+public record JobAllocation(Map<String, String> environment, Path state, List<Host> hosts, Caller caller) {
+    private static final int FILE_BYTES_MAX = 2 << 20;
 
     /**
      * Describes one node's share.
@@ -47,22 +43,35 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         }
     }
 
+    /** Finds the job of this process. */
     public static Optional<JobAllocation> find(Map<String, String> environment) {
+        return find(environment, Caller.SELF);
+    }
+
+    public static Optional<JobAllocation> find(Map<String, String> environment, Caller caller) {
         return Optional.ofNullable(environment.get("SURESTATE_HOSTFILE"))
                 .map(file ->
                         Path.of(file, "../..", StepProtocol.STATE_DIRECTORY).normalize())
-                .filter(state -> Files.exists(state.resolve(StepProtocol.ALLOCATION_FILE)))
-                .map(state -> new JobAllocation(environment, state, readHosts(state)));
+                .filter(state -> caller.status(state.resolve(StepProtocol.ALLOCATION_FILE))
+                        .isPresent())
+                .map(state -> new JobAllocation(environment, state, readHosts(state, caller), caller));
     }
 
-    private static List<Host> readHosts(Path state) {
+    private static String read(Caller caller, Path file) throws IOException {
+        return new String(caller.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
+    }
+
+    private static List<Host> readHosts(Path state, Caller caller) {
         try {
-            List<String> facts = Files.readAllLines(state.resolve(StepProtocol.ALLOCATION_FILE));
+            List<String> facts = read(caller, state.resolve(StepProtocol.ALLOCATION_FILE))
+                    .lines()
+                    .toList();
             List<String> addresses = SlurmOptions.expandHosts("SLURM_JOB_NODELIST", facts.get(0));
             List<Integer> cpus = TaskCounts.parse(facts.get(1));
             List<Integer> gpus = TaskCounts.parse(facts.size() > 3 ? facts.get(3) : "");
             List<Host> hosts = new ArrayList<>();
-            for (String line : Files.readAllLines(state.resolve(StepProtocol.HOST_FILE))) {
+            for (String line :
+                    read(caller, state.resolve(StepProtocol.HOST_FILE)).lines().toList()) {
                 String[] words = line.split(" slots=", 2);
                 int at = hosts.size();
                 int tasks = Integer.parseInt(words[1]);
@@ -90,7 +99,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         }
         Map<String, String> all = recorded("SLURM");
         all.putAll(environment);
-        return new JobAllocation(all, state, hosts);
+        return new JobAllocation(all, state, hosts, caller);
     }
 
     /** Returns the directory of the agent's programs, which the variables of {@code job exec} and of ssh do not name. */
@@ -103,7 +112,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         Map<String, String> variables = new TreeMap<>();
         Path file = state.resolve(StepProtocol.VARIABLES_FILE);
         try {
-            String fields = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+            String fields = caller.status(file).isPresent() ? read(caller, file) : "";
             Stream.of(fields.split("\0", -1))
                     .filter(field -> field.startsWith("variable " + prefix))
                     .map(field -> field.substring("variable ".length()).split("=", 2))
@@ -144,6 +153,15 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                 .build();
     }
 
+    /** Returns the id of a step of this node's srun, which names its directory on each node. */
+    String stepId(int number) {
+        return variable("SURESTATE_GROUP") + "." + variable("SURESTATE_INDEX") + "." + number;
+    }
+
+    Path stepDirectory(int number) {
+        return state.resolve(StepProtocol.STEP_DIRECTORY_PREFIX + stepId(number));
+    }
+
     /** Returns the time between SIGTERM and SIGKILL. */
     Duration grace() {
         String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
@@ -158,19 +176,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                         && Integer.toString(host.task()).equals(variable("SURESTATE_INDEX"));
     }
 
-    /** An authenticated job uses its own token, whatever credentials its account has. */
     public Session connect(Connection connection) {
-        Path ca = Path.of(variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
-        Path tokenFile = ca.resolveSibling("job-token");
-        Credentials credentials = Files.exists(ca) ? Credentials.tls(ca) : Credentials.plaintext();
-        if (Files.exists(tokenFile)) {
-            try {
-                String token = Files.readString(tokenFile);
-                credentials = credentials.withToken(() -> token);
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
-            }
-        }
-        return connection.open(Endpoint.parseList(variable("SSCTL_SERVER")), CALL_TIMEOUT, credentials);
+        return JobConnection.open(this, connection);
     }
 }

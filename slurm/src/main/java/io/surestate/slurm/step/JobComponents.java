@@ -9,7 +9,6 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -85,7 +84,8 @@ public record JobComponents(List<JobAllocation> all) {
                         group.getName(),
                         task.getIndex()));
             }
-            all.add(new JobAllocation(all.isEmpty() ? job.environment() : environment(job, group), job.state(), hosts));
+            all.add(new JobAllocation(
+                    all.isEmpty() ? job.environment() : environment(job, group), job.state(), hosts, job.caller()));
         }
         return new JobComponents(all);
     }
@@ -146,8 +146,8 @@ public record JobComponents(List<JobAllocation> all) {
                     throw CliException.usage("component " + at + ": no node is left (expected: nodes of its own,"
                             + " so limit the others with --nodes; or -- before a command that has : as an argument)");
                 }
-                JobAllocation job = new JobAllocation(whole.environment(), whole.state(), free);
-                Optional<MultiProgram> programs = MultiProgram.of(options, Caller.SELF);
+                JobAllocation job = new JobAllocation(whole.environment(), whole.state(), free, whole.caller());
+                Optional<MultiProgram> programs = MultiProgram.of(options, job.caller());
                 programs.ifPresent(file -> file.addTasksTo(options));
                 StepRequest request = StepRequest.of(options, job);
                 int tasks = request.ranks().stream().mapToInt(List::size).sum();

@@ -3,7 +3,6 @@ package io.surestate.slurm.step;
 import io.surestate.command.CliException;
 import io.surestate.slurm.batch.ContainerOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -16,9 +15,9 @@ import java.util.stream.Stream;
 final class OpenMpiDetection {
 
     /** MPICH and its derivatives have the version 12. */
-    private static final Pattern OPEN_MPI = Pattern.compile("\0libmpi(_\\w+)?\\.so\\.(20|40|80)\0");
+    private static final Pattern OPEN_MPI = Pattern.compile("\\x00libmpi(_\\w+)?\\.so\\.(20|40|80)\\x00");
 
-    private static final Pattern MPICH = Pattern.compile("\0libmpi\\w*\\.so\\.12\0");
+    private static final Pattern MPICH = Pattern.compile("\\x00libmpi\\w*\\.so\\.12\\x00");
     /** An indented import may never run. */
     private static final Pattern MPI4PY = Pattern.compile("(?m)(^|; *)(from|import) mpi4py\\b");
 
@@ -64,28 +63,22 @@ final class OpenMpiDetection {
     /** Returns the launcher, or nothing if PMI-1 is enough. */
     Optional<String> launcherFor(List<String> command, String mpi) throws IOException {
         Optional<Path> program = files.find(command.get(0));
-        String head = files.programHead(command);
-        List<Path> path = files.path();
-        // An environment's Python is often named by its path, without the environment on PATH.
-        List<Path> launchers = Stream.concat(
-                        program.map(Path::getParent).filter(own -> !path.contains(own)).stream(), path.stream())
-                .flatMap(entry -> Stream.of("mpirun", "mpirun.openmpi").map(entry::resolve))
-                .filter(Files::isExecutable)
-                .toList();
-        if (namesOpenMpi(head)) {
-            for (Path launcher : launchers) {
+
+        if (namesOpenMpi(program)) {
+            for (Path launcher : launchers(program)) {
                 // It may be a site's wrapper, which has nothing beside it.
-                if (isOpenMpi(launcher) || !Files.exists(launcher.resolveSibling("mpiexec.hydra"))) {
+                if (isOpenMpi(launcher) || !files.exists(launcher.resolveSibling("mpiexec.hydra"))) {
                     return Optional.of(name(launcher));
                 }
             }
             throw CliException.refused(
                     "srun: " + command.get(0) + " uses Open MPI (expected: its mpirun on PATH, or --mpi=none)");
         }
-        boolean wanted = isNamedBy(mpi) || (mpi.isEmpty() && usesMpi4py(head, command));
-        if (!wanted || (isBinary(head) && MPICH.matcher(head).find())) {
+        boolean wanted = isNamedBy(mpi) || (mpi.isEmpty() && usesMpi4py(program, command));
+        if (!wanted || (files.isBinary(program) && files.has(program, MPICH))) {
             return Optional.empty();
         }
+        List<Path> launchers = launchers(program);
         // The first installation on PATH is the one that the script has chosen.
         for (Path launcher : launchers) {
             if (Objects.equals(launcher.getParent(), launchers.get(0).getParent()) && isOpenMpi(launcher)) {
@@ -95,22 +88,27 @@ final class OpenMpiDetection {
         return Optional.empty();
     }
 
+    /** An environment's Python is often named by its path, without the environment on PATH. */
+    private List<Path> launchers(Optional<Path> program) {
+        List<Path> path = files.path();
+        return Stream.concat(program.map(Path::getParent).filter(own -> !path.contains(own)).stream(), path.stream())
+                .flatMap(entry -> Stream.of("mpirun", "mpirun.openmpi").map(entry::resolve))
+                .filter(files::isExecutable)
+                .toList();
+    }
+
     /** Returns whether the program is linked against Open MPI or imports mpi4py. */
     boolean mayBeUsedBy(List<String> command) {
-        String head = files.programHead(command);
-        return namesOpenMpi(head) || usesMpi4py(head, command);
+        Optional<Path> program = files.find(command.get(0));
+        return namesOpenMpi(program) || usesMpi4py(program, command);
     }
 
-    private static boolean namesOpenMpi(String head) {
-        return isBinary(head) && OPEN_MPI.matcher(head).find();
+    private boolean namesOpenMpi(Optional<Path> program) {
+        return files.isBinary(program) && files.has(program, OPEN_MPI);
     }
 
-    private static boolean isBinary(String head) {
-        return head.startsWith("ELF", 1);
-    }
-
-    private boolean usesMpi4py(String head, List<String> command) {
-        return (!isBinary(head) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
+    private boolean usesMpi4py(Optional<Path> program, List<String> command) {
+        return (!files.isBinary(program) && files.has(program, MPI4PY)) || runsMpi4py(command);
     }
 
     /** Returns whether Python is given a script, a module or a command that uses mpi4py. */
@@ -125,12 +123,13 @@ final class OpenMpiDetection {
         }
         return source.get().matches("mpi4py(\\.\\w+)*")
                 || MPI4PY.matcher(source.get()).find()
-                || MPI4PY.matcher(files.scriptHead(source.get())).find();
+                || files.has(files.script(source.get()), MPI4PY);
     }
 
-    private static boolean isOpenMpi(Path launcher) throws IOException {
-        return Files.exists(launcher.resolveSibling("ompi_info"))
-                && !String.valueOf(launcher.toRealPath().getFileName()).contains("hydra");
+    private boolean isOpenMpi(Path launcher) throws IOException {
+        return files.exists(launcher.resolveSibling("ompi_info"))
+                && !String.valueOf(files.srun().realPath(launcher).getFileName())
+                        .contains("hydra");
     }
 
     /** Called by its path, mpirun puts its directory first on the PATH of the ranks. */
@@ -138,7 +137,7 @@ final class OpenMpiDetection {
         String name = String.valueOf(launcher.getFileName());
         return files.path().stream()
                         .map(entry -> entry.resolve(name))
-                        .filter(Files::isExecutable)
+                        .filter(files::isExecutable)
                         .findFirst()
                         .equals(Optional.of(launcher))
                 ? name

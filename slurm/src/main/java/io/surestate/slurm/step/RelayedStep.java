@@ -72,10 +72,10 @@ final class RelayedStep {
     }
 
     /** Returns the fields of the plan that srun leaves to the relay. */
-    private static ByteString fields(StepJournal journal, JobAllocation.Host host, String limits) {
+    private ByteString fields(StepJournal journal, JobAllocation.Host host, String limits) {
         return ByteString.copyFromUtf8(String.join(
                 "\0",
-                "running-steps " + journal.runningSteps(),
+                PlannedStep.runningSteps(LockedSlots.runningSteps(job)),
                 "limits "
                         + PropagatedLimits.of(
                                 CallerLimits.parse("", limits, Map.of()), new SlurmOptions(SbatchOptions.SRUN)),

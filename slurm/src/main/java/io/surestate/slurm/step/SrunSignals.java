@@ -8,6 +8,7 @@ import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /** Passes signals from srun to its tasks, and decides what SIGINT means. Thread-safe. */
 public final class SrunSignals {
@@ -39,9 +40,7 @@ public final class SrunSignals {
 
     /** By default, SIGINT keeps its effect of ending srun and so the step. */
     public void trap(SlurmMode mode) {
-        boolean interrupts = mode.needsSecondInterrupt()
-                || options.has(JobOption.DISABLE_STATUS)
-                || options.has(JobOption.QUIT_ON_INTERRUPT);
+        boolean interrupts = trapsInterrupt(options, mode);
         context.caller().trapSignals(interrupts ? List.of("USR1", "USR2", "INT") : List.of("USR1", "USR2"), name -> {
             if (name.equals("INT")) {
                 interrupt();
@@ -51,21 +50,49 @@ public final class SrunSignals {
         });
     }
 
-    private void interrupt() {
-        boolean repeated = isRepeated();
-        if (!repeated && !options.has(JobOption.QUIT_ON_INTERRUPT) && !options.has(JobOption.DISABLE_STATUS)) {
-            context.err()
-                    .println("srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=" + step + ": running");
-            return;
+    private static boolean trapsInterrupt(SlurmOptions options, SlurmMode mode) {
+        return mode.needsSecondInterrupt()
+                || options.has(JobOption.DISABLE_STATUS)
+                || options.has(JobOption.QUIT_ON_INTERRUPT);
+    }
+
+    /** Describes what follows from a SIGINT. */
+    private record Reaction(boolean forwards, boolean ends, String message) {
+        static Reaction to(boolean repeated, SlurmOptions options, String step, String tasks) {
+            boolean ends = repeated || options.has(JobOption.QUIT_ON_INTERRUPT);
+            return ends || options.has(JobOption.DISABLE_STATUS)
+                    ? new Reaction(
+                            true,
+                            ends,
+                            "srun: sending Ctrl-C to StepId=" + step + (ends ? "\nsrun: forcing job termination" : ""))
+                    : new Reaction(
+                            false,
+                            false,
+                            "srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=" + step + tasks
+                                    + ": running");
         }
-        boolean ends = repeated || options.has(JobOption.QUIT_ON_INTERRUPT);
-        context.err()
-                .println("srun: sending Ctrl-C to StepId=" + step + (ends ? "\nsrun: forcing job termination" : ""));
-        if (ends) {
+    }
+
+    /** Returns the reactions to a first and to a repeated SIGINT as fields of a plan, or none if it simply ends the step. */
+    static List<String> fields(SlurmOptions options, SlurmMode mode, String step, boolean oneTask) {
+        return Stream.of(false, true)
+                .filter(any -> trapsInterrupt(options, mode))
+                .map(repeated -> Reaction.to(repeated, options, step, oneTask ? " task 0" : ""))
+                .map(reaction -> "interrupt " + (reaction.forwards() ? 1 : 0) + " " + (reaction.ends() ? 1 : 0) + " "
+                        + reaction.message())
+                .toList();
+    }
+
+    private void interrupt() {
+        Reaction reaction = Reaction.to(isRepeated(), options, step, "");
+        context.err().println(reaction.message());
+        if (reaction.ends()) {
             aborted = true;
         }
-        forward.accept(INTERRUPT);
-        if (ends) {
+        if (reaction.forwards()) {
+            forward.accept(INTERRUPT);
+        }
+        if (reaction.ends()) {
             stop.run();
         }
     }

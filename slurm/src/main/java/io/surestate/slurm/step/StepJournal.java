@@ -1,6 +1,5 @@
 package io.surestate.slurm.step;
 
-import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
 import java.io.File;
 import java.io.IOException;
@@ -8,17 +7,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Keeps the identity of a step on the node of its srun: its number, its directory, and its lines in the
- * {@link io.surestate.api.StepLog}. The agent's {@code Step::LocalSrun} does the same. Thread-safe.
+ * {@link io.surestate.api.StepLog}. The agent's {@code Step::Mode::Lead} does the same. Thread-safe.
  */
 final class StepJournal {
     private static final String PIDS_FILE = "pids";
@@ -30,75 +26,30 @@ final class StepJournal {
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean keepsDirectory;
 
-    /** Claims the next number. */
-    StepJournal(JobAllocation job, Slots slots, InstantSource time) throws IOException {
-        this.job = job;
-        this.time = time;
-        int node = job.hosts().stream()
-                .filter(job::isLocal)
-                .mapToInt(JobAllocation.Host::index)
-                .findFirst()
-                .orElse(0);
-        this.number = slots.nextNumber(StepNumbers.first(node), next -> {
-            Path directory = job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + origin(job) + next);
-            boolean claimed = directory.toFile().mkdir();
-            if (claimed) {
-                append(directory.resolve(StepProtocol.RUNNING_FILE), "");
-            } else if (!Files.isDirectory(directory)) {
-                throw new UncheckedIOException(new IOException(directory + ": cannot be created"));
-            }
-            return claimed;
-        });
-    }
-
-    /** Takes up a step whose number the agent's srun has claimed. */
     StepJournal(JobAllocation job, int number, InstantSource time) {
         this.job = job;
         this.time = time;
         this.number = number;
     }
 
-    private static String origin(JobAllocation job) {
-        return job.variable("SURESTATE_GROUP") + "." + job.variable("SURESTATE_INDEX") + ".";
-    }
-
-    int number() {
-        return number;
-    }
-
     /** Names its directory on each node. */
     String id() {
-        return origin(job) + number;
-    }
-
-    /** Returns the id as {@code JOB.STEP}. */
-    String slurmId() {
-        return job.variable("SLURM_JOB_ID") + "." + number;
+        return job.stepId(number);
     }
 
     Path file(String name) {
-        return job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + id()).resolve(name);
+        return job.stepDirectory(number).resolve(name);
     }
 
-    /** Returns the numbers of the steps of this node's srun that run, separated by spaces. */
-    String runningSteps() {
-        String prefix = StepProtocol.STEP_DIRECTORY_PREFIX + origin(job);
-        return Stream.of(Objects.requireNonNullElse(job.state().toFile().list(), new String[0]))
-                .filter(name -> name.startsWith(prefix)
-                        && Files.exists(job.state().resolve(name).resolve(StepProtocol.RUNNING_FILE)))
-                .map(name -> name.substring(prefix.length()))
-                .collect(Collectors.joining(" "));
+    void start(String record) throws IOException {
+        Files.createDirectories(job.stepDirectory(number));
+        append(file(StepProtocol.RUNNING_FILE), "");
+        log("start", record);
     }
 
-    void start(String name, List<Slots.Share> shares, Duration limit) {
-        log(
-                "start",
-                shares.stream().mapToInt(Slots.Share::tasks).sum(),
-                shares.stream().mapToInt(Slots.Share::cpus).sum(),
-                shares.size(),
-                limit.toSeconds(),
-                HostRanges.of(shares.stream().map(share -> share.host().name()).toList()),
-                name.replace('\n', '?'));
+    /** Tells the agent that the step may have left processes on its nodes, although it was not cancelled. */
+    void abort() {
+        log("abort");
     }
 
     /** Adds a request for the step's supervisors, as {@code surestate-step-control} does. */

@@ -1,9 +1,11 @@
 package io.surestate.slurm.step;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
-import io.surestate.command.Caller;
+import io.surestate.command.RawText;
+import io.surestate.command.SrunProcess;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.CallerLimits;
@@ -18,8 +20,6 @@ import io.surestate.slurm.batch.TaskCounts;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
@@ -40,6 +43,8 @@ final class StepPlan {
             "-c",
             "echo 'srun: --multi-prog, --task-prolog and --task-epilog need an agent of version 0.5.0' >&2; exit 1");
 
+    private static final Pattern STEP_ID = Pattern.compile("SLURM_STEP_ID");
+
     private final JobAllocation job;
     private final SlurmOptions options;
     private final StepPart part;
@@ -50,13 +55,20 @@ final class StepPlan {
     private final CallerLimits limits;
     private final Optional<ContainerOptions> container;
     private final boolean bindsGpus;
+    private final SrunProcess srun;
+
+    /** The plans of all nodes share these bytes. */
+    private final Supplier<ByteString> variables = Suppliers.memoize(() -> encode(environment().entrySet().stream()
+            .map(variable -> "variable " + variable.getKey() + "=" + variable.getValue())
+            .toList()));
 
     /**
      * Creates the plan of one part of a step.
      *
      * @param shares are those of all parts of the step
      */
-    StepPlan(StepPart part, Optional<ContainerOptions> container, List<Slots.Share> shares, int id) {
+    StepPlan(StepPart part, Optional<ContainerOptions> container, List<Slots.Share> shares, int id, SrunProcess srun) {
+        this.srun = srun;
         this.part = part;
         this.job = part.job();
         this.options = part.options();
@@ -65,12 +77,16 @@ final class StepPlan {
         this.bindsGpus = part.bindsGpus();
         this.shares = shares;
         this.id = id;
-        this.limits = CallerLimits.read(Caller.SELF, job.environment());
+        this.limits = CallerLimits.read(job.caller(), job.environment());
         this.tasks = shares.stream().mapToInt(Slots.Share::tasks).sum();
     }
 
     Path directory() {
-        return Path.of(options.get(JobOption.CHDIR).orElse("")).toAbsolutePath();
+        return job.caller().directory().resolve(options.get(JobOption.CHDIR).orElse(""));
+    }
+
+    CommandFiles files() {
+        return CommandFiles.of(job, srun, directory());
     }
 
     /**
@@ -91,9 +107,10 @@ final class StepPlan {
         if (options.has(JobOption.UNBUFFERED)) {
             fields.add("unbuffered 1");
         }
-        // A task's own directory exists on its node only.
+        // A child of srun is in its directory already. A task's own directory exists on its node only.
         if (job.isLocal(shares.get(node).host())
-                || !job.state().equals(directory().resolve(StepProtocol.STATE_DIRECTORY))) {
+                ? options.has(JobOption.CHDIR) || options.has(JobOption.PTY)
+                : !job.state().equals(directory().resolve(StepProtocol.STATE_DIRECTORY))) {
             fields.add("folder " + directory());
         }
         if (killsOnBadExit()) {
@@ -106,7 +123,10 @@ final class StepPlan {
         waitAfterFirstTask().ifPresent(wait -> fields.add("wait " + wait.toSeconds()));
         limits.umask().ifPresent(mask -> fields.add("umask " + mask));
         fields.add("limits " + PropagatedLimits.of(limits, options));
-        environment(node).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+
+        fields.add("variable SLURM_NODEID=" + node);
+        fields.add("variable SLURM_GTIDS="
+                + shares.get(node).ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
         container.ifPresent(given -> {
             fields.addAll(given.stepFields());
             fields.add("first-host " + shares.get(0).host().address());
@@ -125,7 +145,12 @@ final class StepPlan {
                 fields.add("variable PMI_RANK=" + shares.get(node).ranks().get(local));
             }
         }
-        return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
+        return variables.get().concat(encode(fields));
+    }
+
+    static ByteString encode(List<String> fields) {
+        return ByteString.copyFrom(
+                RawText.encode(fields.stream().map(field -> field + "\0").collect(Collectors.joining())));
     }
 
     private boolean hasCommandPerRank() {
@@ -136,9 +161,10 @@ final class StepPlan {
     private Optional<String> hook(Option option) {
         return options.get(option)
                 .filter(program -> !program.isEmpty() && !program.equals("none"))
-                .map(program -> Files.isRegularFile(Path.of(program))
-                        ? Path.of(program).toAbsolutePath().toString()
-                        : program);
+                .map(program -> CommandFiles.of(job, srun, job.caller().directory())
+                        .script(program)
+                        .map(Path::toString)
+                        .orElse(program));
     }
 
     /** Returns the step's {@code --job-name}, or else the name of its program. */
@@ -165,7 +191,8 @@ final class StepPlan {
                 .equals("0");
     }
 
-    private Map<String, String> environment(int node) {
+    /** Returns the variables that are the same on all nodes. */
+    private Map<String, String> environment() {
         Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
         env.keySet().removeAll(Set.of(StepProtocol.OUTER_STEP_VARIABLES.split(" ", -1)));
         List<String> export = ExportedEnvironment.items(options);
@@ -187,11 +214,10 @@ final class StepPlan {
         for (Option option : List.of(JobOption.CPUS_PER_TASK, JobOption.NTASKS_PER_NODE)) {
             options.get(option).ifPresent(value -> env.put(option.asVariable("SLURM_"), value));
         }
-        Slots.Share share = shares.get(node);
         env.put(
                 "SLURM_STEP_NODELIST",
                 HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
-        env.put("SLURM_NODEID", Integer.toString(node));
+        env.keySet().removeAll(Set.of("SLURM_NODEID", "SLURM_GTIDS"));
         env.compute("SLURM_STEP_ID", (name, outer) -> hasStepId() ? Integer.toString(id) : null);
         env.put("SLURM_STEPID", Integer.toString(id));
         env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
@@ -202,7 +228,7 @@ final class StepPlan {
         if (options.has(JobOption.OVERCOMMIT)) {
             env.put("SLURM_OVERCOMMIT", "1");
         }
-        env.put("SLURM_GTIDS", share.ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
+
         env.put("SLURM_LAUNCH_NODE_IPADDR", job.variable("SLURMD_NODENAME"));
         return env;
     }
@@ -212,9 +238,9 @@ final class StepPlan {
         if (tasks > 1 && !options.get(JobOption.MPI).orElse("").equalsIgnoreCase("none")) {
             return true;
         }
-        CommandFiles files = CommandFiles.of(job.variable("PATH"), directory());
+        CommandFiles files = files();
         // Open MPI behind a wrapper is not recognized, so by default only a command that names the variable gets it.
-        return (job.mode().setsStepIdUnasked() || files.mention(part.command(), "SLURM_STEP_ID"))
+        return (job.mode().setsStepIdUnasked() || files.mention(part.command(), STEP_ID))
                 && !new OpenMpiDetection(files).mayBeUsedBy(part.command());
     }
 
@@ -275,23 +301,16 @@ final class StepPlan {
         return mode.matches("[0-9]{1,9}") && Integer.parseInt(mode) < tasks;
     }
 
-    /** Empties the existing output files of one node's tasks before any starts, since the nodes append to them. */
-    void truncateFiles(int node) throws IOException {
+    /** Returns the output files of one node's tasks that must be emptied before any task starts, since the nodes append to them. */
+    Stream<Path> filesToTruncate(int node) {
         if (options.get(JobOption.OPEN_MODE, SbatchOptions::appends).orElse(false)) {
-            return;
+            return Stream.empty();
         }
-        for (int local = 0; local < shares.get(node).tasks(); local++) {
-            for (Option stream : List.of(JobOption.OUTPUT, JobOption.ERROR)) {
-                Optional<Path> existing =
-                        file(stream, node, local).map(directory()::resolve).filter(Files::isRegularFile);
-                if (existing.isPresent()) {
-                    if (!Files.isWritable(existing.get())) {
-                        throw new IOException(existing.get() + ": Permission denied");
-                    }
-                    Files.writeString(existing.get(), "");
-                }
-            }
-        }
+        return IntStream.range(0, shares.get(node).tasks())
+                .boxed()
+                .flatMap(local -> Stream.of(JobOption.OUTPUT, JobOption.ERROR)
+                        .flatMap(stream -> file(stream, node, local).stream()))
+                .map(directory()::resolve);
     }
 
     /** Returns a task's file for this stream, or empty if the task uses the stream of srun. */

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs the simple steps of one job on its other nodes, so that those share one JVM. The agent's {@code Step::Relay} starts it with a
- * listening socket as its standard input, and each srun makes one connection. Thread-safe.
+ * Serves the Perl srun of a job that an agent of 0.6.0 has started, whose steps on other nodes share this JVM. That
+ * srun starts it with a listening socket as its standard input, and makes one connection for each step. Thread-safe.
  */
 public final class StepRelay {
     /** The relay counts towards the job's memory. */

@@ -1,13 +1,17 @@
 package io.surestate.slurm.step;
 
+import com.google.common.primitives.Ints;
+import io.surestate.api.step.StepDemand;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.Gres;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -100,5 +104,42 @@ record StepRequest(
 
     int gpusFor(int tasksOnNode) {
         return Math.max(gpusPerNode, tasksOnNode * gpusPerTask);
+    }
+
+    /** Returns what the owner of the job's slots must know of it. */
+    StepDemand.Part demand() {
+        List<StepDemand.Need> needs = runs(tasks(), Integer::equals).stream()
+                .map(run -> new StepDemand.Need(
+                        run.size(), Ints.saturatedCast((long) run.get(0) * cpusPerTask), gpusFor(run.get(0))))
+                .toList();
+        List<StepDemand.Nodes> nodes = new ArrayList<>();
+        for (List<JobAllocation.Host> run : runs(
+                candidates,
+                (host, next) -> next.index() == host.index() + 1
+                        && next.group().equals(host.group())
+                        && next.cpus() == host.cpus()
+                        && next.gpus() == host.gpus())) {
+            JobAllocation.Host first = run.get(0);
+            nodes.add(new StepDemand.Nodes(
+                    first.index(),
+                    run.size(),
+                    first.group(),
+                    first.task(),
+                    first.cpus(),
+                    Math.max(first.gpus(), npus)));
+        }
+        return new StepDemand.Part(needs, nodes);
+    }
+
+    private static <T> List<List<T>> runs(List<T> items, BiPredicate<T, T> continues) {
+        List<List<T>> runs = new ArrayList<>();
+        int start = 0;
+        for (int end = 1; end <= items.size(); end++) {
+            if (end == items.size() || !continues.test(items.get(end - 1), items.get(end))) {
+                runs.add(items.subList(start, end));
+                start = end;
+            }
+        }
+        return runs;
     }
 }

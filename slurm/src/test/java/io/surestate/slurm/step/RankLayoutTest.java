@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.StepProtocol;
+import io.surestate.command.Caller;
 import io.surestate.slurm.batch.SbatchOptions;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,7 @@ class RankLayoutTest {
                 .toList();
         return RankLayout.of(
                         SbatchOptions.SRUN.parse(List.of(options.split(" ", -1))),
-                        new JobAllocation(environment, Path.of("/"), hosts))
+                        new JobAllocation(environment, Path.of("/"), hosts, Caller.SELF))
                 .ranks()
                 .toString();
     }

@@ -3,13 +3,18 @@ package io.surestate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs command lines as a user does, in a cluster's directory and with {@code ssctl} from the test's class path. */
 public final class UserShell {
@@ -39,6 +44,7 @@ public final class UserShell {
         script(bin.resolve("ssctl"), """
                 run() { exec '%s' -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=96m -Xlog:disable \\
                   -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dslf4j.internal.verbosity=ERROR "$@"; }
+                [ -z "$SSCTL_MAIN" ] || run $SSCTL_OPTS -cp "${0%%/bin/*}"/lib/*.jar $SSCTL_MAIN "$@"
                 # The build's class archive is of no use to other accounts, or to jobs that do not see it.
                 [ ! -O '%s' ] || run -XX:SharedArchiveFile='%2$s' -cp '%s' %s "$@"
                 run -cp '%s' %4$s "$@"
@@ -48,6 +54,25 @@ public final class UserShell {
                         ClassArchives.jars(),
                         ClassArchives.SSCTL,
                         classPath));
+    }
+
+    /** Completes the installation of {@code ssctl} by the thin client, so that srun in a job is what users have. */
+    public void installThinClient(String classPath) throws IOException {
+        Path lib = Files.createDirectories(bin.resolveSibling("lib"));
+        try (DirectoryStream<Path> scripts = Files.newDirectoryStream(Path.of("../dist/src/main/lib"), "*.pl")) {
+            for (Path script : scripts) {
+                Files.copy(script, lib.resolve(script.getFileName()));
+            }
+        }
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes()
+                .putValue(
+                        "Class-Path",
+                        Stream.of(classPath.split(":", -1))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(lib.resolve("surestate-cli-test.jar")), manifest).close();
     }
 
     public static Path script(Path file, String text) throws IOException {

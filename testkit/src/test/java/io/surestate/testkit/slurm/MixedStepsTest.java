@@ -56,4 +56,65 @@ class MixedStepsTest {
                             "3");
         }
     }
+
+    /** Each step takes a whole node, and fails if another has it. */
+    @Test
+    void runningWaitingAndParkedStepsOutlastAnUpgrade(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path root)
+            throws Exception {
+        String released = Release.V0_6_0.classPath();
+        Path project = Files.createDirectory(root.resolve("project"));
+        Files.writeString(project.resolve("old.sh"), """
+                #!/bin/bash -e
+                #SBATCH -N2 --ntasks-per-node=2 --mem=512M -o old.out -e errors.out -t 8
+                await() { until "$@"; do sleep 0.1; done; }
+                step() {
+                  srun -c2 "${@:2}" sh -c 'exec 9>$SURESTATE_NODE; flock -n 9 || exit; touch $0; until test -e go; do sleep 0.1; done; echo $0' $1 &
+                }
+                new=$SSCTL; ln -s "$1" ssctl; export SSCTL=$PWD/ssctl
+                step local -n1; await test -e local
+                step remote -n1; await test -e remote
+                step waiting -n1; await eval 'test -p ${SURESTATE_HOSTFILE%/*/*}/.surestate-batch/queue-*/1'
+                step parked -n1; await grep -q park /proc/$!/comm
+                step waiting-jvm -n1 -t 5; await grep -q java /proc/$!/comm
+                step parked-jvm -n1 -t 5; await grep -q park /proc/$!/comm
+                touch ready; await test -e upgraded; ln -sf $new ssctl
+                step later -n1; step wide -n2
+                srun -n2 -I true || echo full
+                touch go; wait
+                """);
+        Files.writeString(project.resolve("new.sh"), """
+                #!/bin/bash -e
+                #SBATCH -N2 -o new.out -e errors.out -t 4
+                $SSCTL slurm srun sh -c 'exec 9>$SURESTATE_NODE; flock 9; touch began$SLURM_PROCID; exec tail -f /dev/null' &
+                until [ -e began0 ] && [ -e began1 ]; do sleep 0.1; done
+                kill -KILL $!
+                srun sh -c 'flock -n $SURESTATE_NODE echo free'
+                """);
+
+        try (SlurmSite site = new SlurmSite(root)) {
+            site.useRelease("n1", released);
+            site.useRelease("n2", released);
+            site.startNodes(2);
+            site.run(
+                    project,
+                    "sbatch -Q old.sh %s; until [ -e ready ]; do [ -n \"$(squeue -h)\" ]; done"
+                            .formatted(released.replace("lib/*", "bin/ssctl")));
+            site.upgradeAgent("n1");
+
+            assertThat(site.run(project, "touch upgraded; sbatch -QW new.sh; cat old.out new.out"))
+                    .containsExactlyInAnyOrder(
+                            "full",
+                            "local",
+                            "remote",
+                            "waiting",
+                            "parked",
+                            "waiting-jvm",
+                            "parked-jvm",
+                            "later",
+                            "wide",
+                            "wide",
+                            "free",
+                            "free");
+        }
+    }
 }

@@ -39,7 +39,9 @@ final class SlurmSite implements AutoCloseable {
         layout = server.with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         // Jobs have a /tmp of their own, which hides a checkout that lies there.
-        shell = new UserShell(layout, UserShell.publicClassPath(root));
+        String classPath = UserShell.publicClassPath(root);
+        shell = new UserShell(layout, classPath);
+        shell.installThinClient(classPath);
         commands = Files.createDirectories(root.resolve("slurm"));
         for (String command : COMMANDS.split(" ", -1)) {
             UserShell.script(commands.resolve(command), "exec ssctl slurm " + command + " \"$@\"");
@@ -75,6 +77,14 @@ final class SlurmSite implements AutoCloseable {
                             .getIncarnation()
                             .equals(before));
         }
+    }
+
+    void killAgent(String node) {
+        cluster.killAgent(node);
+    }
+
+    void restartAgent(String node) {
+        cluster.restartAgent(node);
     }
 
     /** All on this host. */

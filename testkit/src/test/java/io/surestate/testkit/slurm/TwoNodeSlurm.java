@@ -53,6 +53,10 @@ abstract class TwoNodeSlurm {
         hosts.ifPresent(TestHosts::close);
     }
 
+    SlurmSite site() {
+        return site.orElseThrow();
+    }
+
     List<String> run(String script) throws Exception {
         return site.orElseThrow().run(project, "trap 'scancel --me' EXIT\n" + script);
     }

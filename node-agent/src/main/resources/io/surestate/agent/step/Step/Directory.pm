@@ -4,7 +4,7 @@ use strict;
 use warnings;
 use Step::Files qw(append_file slurp touch write_file);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE fail state_directory step_directory);
-use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE STEP_DIRECTORY_PREFIX STOP_FILE);
+use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE RUNNING_FILE STEP_DIRECTORY_PREFIX STOP_FILE);
 use Step::Tree qw(identity_of listed_in);
 
 my $JOB_STOPS_FILE = 'job-stops';
@@ -82,7 +82,7 @@ sub remove_ended_steps {
         my $path = step_directory($origin . $number);
         # Its srun may have been killed, and have left the ranks running.
         next if listed_in("$path/" . PIDS_FILE) || listed_in("$path.supervisor");
-        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, STOP_FILE, TERMINAL_FILE, qw(out err chunk lock status attached terminated);
+        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, RUNNING_FILE, STOP_FILE, TERMINAL_FILE, qw(out err chunk lock status attached terminated);
         unlink $path . INPUT_SUFFIX . '/closed';
         rmdir for "$path/started", $path, $path . INPUT_SUFFIX;
     }

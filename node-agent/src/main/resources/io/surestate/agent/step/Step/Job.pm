@@ -7,7 +7,7 @@ use Step::Files qw(append_file slurp);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
 our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory step_id log_step stop_grace_seconds
-    adopt_variables local_time decode_variables expand_file_name memory_mebibytes uptime report fail refuse);
+    adopt_variables local_time decode_variables expand_file_name uptime report fail);
 
 # This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
 use constant PIDS_FILE => 'pids';
@@ -77,12 +77,6 @@ sub stop_grace_seconds {
     return ($ENV{SURESTATE_STOP_GRACE_MILLIS} // DEFAULT_STOP_GRACE_MILLIS) / 1000;
 }
 
-# Returns the memory that the job has asked for on this node. Without a request, it assumes a gibibyte for each CPU.
-sub memory_mebibytes {
-    my ($per_node, $per_cpu, $cpus) = map { ($ENV{"SLURM_$_"} // '') =~ /\A([0-9]{1,9})\z/ ? 0 + $1 : 0 } qw(MEM_PER_NODE MEM_PER_CPU CPUS_ON_NODE);
-    return $per_node || ($per_cpu || 1024) * ($cpus || 1);
-}
-
 # Returns seconds of a clock that nobody sets.
 sub uptime {
     return (split ' ', slurp('/proc/uptime') // time)[0];
@@ -111,13 +105,6 @@ sub fail {
     my ($message, $code) = @_;
     warn "srun: $ENV{SURESTATE_NODE}: $message\n";
     exit($code // 1);
-}
-
-# Ends srun as ssctl does when it refuses a step.
-sub refuse {
-    my ($message) = @_;
-    warn "ssctl: srun: $message\n";
-    exit 1;
 }
 
 1;

@@ -6,7 +6,7 @@ use Fcntl qw(O_NONBLOCK O_RDONLY);
 use Step::Files qw(slurp);
 use Step::Job qw(PIDS_FILE stop_grace_seconds);
 use Step::Process qw(POLL_SECONDS READ_BYTES pause);
-use Step::Protocol qw(REAPED STOP_FILE STOP_MARGIN_SECONDS);
+use Step::Protocol qw(REAPED RUNNING_FILE STOP_FILE STOP_MARGIN_SECONDS);
 use Step::Tree qw(all_processes descendants listed_in);
 
 sub main {
@@ -20,6 +20,7 @@ sub main {
         pause(POLL_SECONDS);
     }
     drain($directory);
+    unlink $directory->path(RUNNING_FILE);
     return REAPED;
 }
 

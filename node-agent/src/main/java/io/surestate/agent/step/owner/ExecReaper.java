@@ -1,0 +1,170 @@
+package io.surestate.agent.step.owner;
+
+import com.google.common.base.Suppliers;
+import io.surestate.agent.launch.Journal;
+import io.surestate.agent.launch.TaskDirectory;
+import io.surestate.agent.launch.TaskExec;
+import io.surestate.api.StepProtocol;
+import io.surestate.api.step.NodeSlots;
+import io.surestate.api.step.OwnerProtocol;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.ExecResponse;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.client.ClusterClient;
+import io.surestate.client.ExecCall;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@code surestate-step reap} in the tasks of a job. It reaches other nodes as srun does, with no more than the job's rights. Thread-safe. */
+public final class ExecReaper implements StepReaper {
+    private static final Logger LOG = LoggerFactory.getLogger(ExecReaper.class);
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Agents up to 0.6.0 answer the mode with one of these exit codes. */
+    private static final Set<Integer> UNKNOWN_MODE = Set.of(0, 2);
+
+    private final TaskDirectory directory;
+    private final TaskExec local;
+    private final Function<DesiredTask, ClusterClient> connect;
+    private final Executor threads;
+    private final Supplier<DesiredTask> task = Suppliers.memoize(this::readTask);
+    private Optional<ClusterClient> client = Optional.empty();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private boolean closed;
+
+    public ExecReaper(
+            TaskDirectory directory, TaskExec local, Function<DesiredTask, ClusterClient> connect, Executor threads) {
+        this.directory = directory;
+        this.local = local;
+        this.connect = connect;
+        this.threads = threads;
+    }
+
+    private DesiredTask readTask() {
+        try {
+            return Journal.read(directory).orElseThrow().task();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> reap(StepOwner.Question question, boolean reported) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return question instanceof StepOwner.Delegated delegated
+                                ? hasEnded(delegated)
+                                : reapNow((StepOwner.Remains) question, reported);
+                    } catch (IOException | RuntimeException failed) {
+                        if (!hasWarned.getAndSet(true)) {
+                            LOG.warn(
+                                    "A step keeps its slots until its node answers: allocation={} {}: {}",
+                                    directory.id(),
+                                    question,
+                                    failed.toString());
+                        }
+                        return false;
+                    }
+                },
+                threads);
+    }
+
+    private boolean hasEnded(StepOwner.Delegated step) throws IOException {
+        ByteArrayOutputStream answer = new ByteArrayOutputStream();
+        runThere(command(target(step.origin()), "ask", "owner", step.ticket() + " " + OwnerProtocol.PROBE), answer);
+        return answer.toString(StandardCharsets.US_ASCII).strip().equals(OwnerProtocol.ENDED);
+    }
+
+    private boolean reapNow(StepOwner.Remains remains, boolean reported) throws IOException {
+        Allocation own = task.get().getAllocation();
+        String step = own.getTask().getGroup() + "." + own.getTask().getIndex() + "." + remains.step();
+        ExecStart target = target(remains.slots());
+        if (target.getNode().equals(own.getNode())
+                || (target.getGroup().equals(own.getTask().getGroup())
+                        && target.getIndex() == own.getTask().getIndex())) {
+            // A task that is being stopped takes no commands, but its script may still start a step to clean up.
+            return local.over(directory.id())
+                    ? reported
+                    : runHere(command(target, "reap", step)) == StepProtocol.REAPED;
+        }
+        int code = runThere(command(target, "reap", step));
+        if (!UNKNOWN_MODE.contains(code)) {
+            return code == StepProtocol.REAPED;
+        }
+        if (runThere(command(target, "stop", step)) != 0) {
+            return false;
+        }
+        // After a stop this starts nothing, and returns when the supervisor has ended.
+        runThere(command(target.toBuilder().setInput(true).build(), "attach", step, "0", "0"));
+        return true;
+    }
+
+    private ExecStart target(NodeSlots slots) throws IOException {
+        ExecStart.Builder start = ExecStart.newBuilder()
+                .setTenant(task.get().getTenant())
+                .setJob(task.get().getAllocation().getTask().getJobUid());
+        return slots.group().isEmpty()
+                ? start.setNode(new OwnerFiles(directory).nodes().get(slots.node()))
+                        .build()
+                : start.setGroup(slots.group()).setIndex(slots.task()).build();
+    }
+
+    private static ExecStart command(ExecStart target, String... words) {
+        return target.toBuilder()
+                .addCommand(StepProtocol.STEP_PROGRAM)
+                .addAllCommand(List.of(words))
+                .build();
+    }
+
+    private int runHere(ExecStart start) throws IOException {
+        Process process = local.enter(directory.id(), start);
+        process.getOutputStream().close();
+        return process.onExit().join().exitValue();
+    }
+
+    private int runThere(ExecStart start) {
+        return runThere(start, new ByteArrayOutputStream());
+    }
+
+    /** Keeps the first piece of the output, and returns the exit code. */
+    private int runThere(ExecStart start, ByteArrayOutputStream output) {
+        try (ExecCall call = client().exec(start, OPEN_TIMEOUT)) {
+            ExecResponse answer = call.next();
+            while (!answer.hasEnd()) {
+                if (output.size() == 0) {
+                    output.writeBytes(answer.getOutput().toByteArray());
+                }
+                answer = call.next();
+            }
+            return answer.getEnd().getExitCode();
+        }
+    }
+
+    private synchronized ClusterClient client() {
+        if (client.isEmpty() && !closed) {
+            client = Optional.of(connect.apply(task.get()));
+        }
+        return client.orElseThrow();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        client.ifPresent(ClusterClient::close);
+    }
+}

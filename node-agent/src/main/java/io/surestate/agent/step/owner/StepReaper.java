@@ -1,0 +1,17 @@
+package io.surestate.agent.step.owner;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Ends the cancelled steps of one task on the nodes of its job. */
+public interface StepReaper extends AutoCloseable {
+    /**
+     * Returns at once. The result is true only on proof that the step has no process left on the node or, if it is
+     * delegated, on any.
+     *
+     * @param reported says that srun has waited for the step's ranks on its own node
+     */
+    CompletableFuture<Boolean> reap(StepOwner.Question question, boolean reported);
+
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,36 @@
+package io.surestate.slurm.step;
+
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Connects to the servers from inside a job. */
+final class JobConnection {
+    /** This is long enough for a task that is about to start. */
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
+
+    private JobConnection() {}
+
+    /** An authenticated job uses its own token, whatever credentials its account has. */
+    static Session open(JobAllocation job, Connection connection) {
+        job.caller().requireLocal(job.state());
+        Path ca = Path.of(job.variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
+        Path tokenFile = ca.resolveSibling("job-token");
+        Credentials credentials = Files.exists(ca) ? Credentials.tls(ca) : Credentials.plaintext();
+        if (Files.exists(tokenFile)) {
+            try {
+                String token = Files.readString(tokenFile);
+                credentials = credentials.withToken(() -> token);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+        }
+        return connection.open(Endpoint.parseList(job.variable("SSCTL_SERVER")), CALL_TIMEOUT, credentials);
+    }
+}
