@@ -76,17 +76,14 @@ public final class LinuxConstants {
             move_mount 429 429
             open_tree 428 428
             pivot_root 155 41
-            ppoll 271 73
             prctl 157 167
             prlimit64 302 261
-            rt_sigprocmask 14 135
             seccomp 317 277
             setgroups 116 159
             setns 308 268
             setresgid 119 149
             setresuid 117 147
             setsid 112 157
-            signalfd4 289 74
             statfs 137 43
             umount2 166 39
             unshare 272 97

@@ -66,7 +66,6 @@ record StepModules(SortedMap<String, String> texts) {
             "Pmi2",
             "Process",
             "Pty",
-            "SlurmMode",
             "Supervisor",
             "Tree");
     /** The other programs are copies of {@code run-module}. */

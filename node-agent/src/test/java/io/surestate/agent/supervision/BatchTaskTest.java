@@ -301,4 +301,16 @@ class BatchTaskTest {
         assertThat(real.output("a-1", "stderr"))
                 .containsPattern("JOB 7 ON \\S* CANCELLED AT [-0-9T:]{19} DUE TO PREEMPTION \\*{3}\n");
     }
+
+    @Test
+    void commandsFromOutsideGetTheVariablesOfTheScript() {
+        run(batch(Map.of(), "--", """
+    #!/bin/sh
+    A=held surestate-interactive hold &
+    surestate-interactive enter printenv A; surestate-interactive end 3; wait $!; echo $?
+    printf 'variable SSCTL=echo\\0' | surestate-join prepare x && surestate-join srun x true
+    """));
+
+        assertThat(real.output("a-1", "stdout")).isEqualTo("held\n3\nslurm srun --surestate-joined true\n");
+    }
 }

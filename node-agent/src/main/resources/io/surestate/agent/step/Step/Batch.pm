@@ -6,11 +6,11 @@ use strict;
 use warnings;
 use Config;
 use File::Path qw(remove_tree);
-use Step::Files qw(by_kind encode_fields fields_in write_file);
+use Step::Files qw(by_kind fields_in write_file);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(PIDS_FILE TERMINAL_FILE adopt_variables decode_variables local_time scripts_directory state_directory task_directory);
+use Step::Job qw(PIDS_FILE TERMINAL_FILE adopt_variables decode_variables local_time publish scripts_directory state_directory task_directory);
 use Step::Limits qw(set_limits);
-use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
+use Step::Process qw(POLL_SECONDS executable exit_code_of on_path pause signal_of);
 use Step::Protocol qw(ALLOCATION_FILE BATCH_PLAN_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
     STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
 use Step::Tree qw(listed_in);
@@ -24,16 +24,6 @@ sub store {
     my ($name, @content) = @_;
     write_file("$state/$name", @content) or die "sbatch: $state/$name: $!\n";
     return "$state/$name";
-}
-
-sub executable {
-    my (@paths) = @_;
-    return (grep { -f && -x } @paths)[0];
-}
-
-sub on_path {
-    my ($program) = @_;
-    return map { "$_/$program" } split /:/, $ENV{PATH};
 }
 
 # Returns the processes that srun started on this node, except on a terminal.
@@ -75,9 +65,7 @@ sub prepare_environment {
 sub record_variables {
     my @changed = grep { /\ASLURM/ || ($started_with{$_} // '') ne $ENV{$_} } sort keys %ENV;
     my @unset = grep { !exists $ENV{$_} } sort keys %started_with;
-    my $file = store(VARIABLES_FILE . '.part', encode_fields((map { "unset $_" } @unset), map { "variable $_=$ENV{$_}" } @changed));
-    rename $file, $file =~ s/[.]part\z//r;
-    return;
+    return publish(VARIABLES_FILE, (map { "unset $_" } @unset), map { "variable $_=$ENV{$_}" } @changed);
 }
 
 sub open_input {

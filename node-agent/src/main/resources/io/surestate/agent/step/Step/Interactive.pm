@@ -6,28 +6,14 @@ package Step::Interactive;
 use strict;
 use warnings;
 use Cwd qw(getcwd);
-use Step::Files qw(encode_fields fields_in lock_file write_file);
-use Step::Job qw(decode_variables state_directory);
-use Step::Process qw(HUNG_UP exec_failure_code exit_code_of pause);
+use Step::Files qw(fields_in lock_file);
+use Step::Job qw(await decode_variables publish state_directory);
+use Step::Process qw(HUNG_UP exec_failure_code exit_code_of);
 
 # The job waits so long for a client that has not entered yet, and for one whose command is gone.
-use constant { ENTER_SECONDS => 300, END_SECONDS => 20, POLL_SECONDS => 0.05 };
+use constant { ENTER_SECONDS => 300, END_SECONDS => 20 };
 
 my $state = state_directory();
-
-sub publish {
-    my ($name, @fields) = @_;
-    write_file("$state/$name.part", encode_fields(@fields)) and rename "$state/$name.part", "$state/$name"
-        or die "srun: $state/$name: $!\n";
-    return;
-}
-
-sub await {
-    my ($name, $seconds) = @_;
-    my $deadline = time + $seconds;
-    pause(POLL_SECONDS) while !-e "$state/$name" && time <= $deadline;
-    return -e "$state/$name";
-}
 
 sub lock_session {
     return lock_file("$state/session") // die "srun: $state/session: $!\n";

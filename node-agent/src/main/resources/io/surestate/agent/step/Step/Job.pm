@@ -3,11 +3,12 @@ package Step::Job;
 use strict;
 use warnings;
 use Exporter qw(import);
-use Step::Files qw(append_file slurp);
+use Step::Files qw(append_file encode_fields slurp write_file);
+use Step::Process qw(POLL_SECONDS pause);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
 our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory step_id log_step stop_grace_seconds
-    adopt_variables local_time decode_variables expand_file_name uptime report fail);
+    publish await adopt_variables local_time decode_variables uptime report fail);
 
 # This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
 use constant PIDS_FILE => 'pids';
@@ -28,6 +29,21 @@ sub task_directory {
 # Returns the directory in which the job's programs on this node keep their files.
 sub state_directory {
     return $STATE;
+}
+
+# Writes a file there that appears whole.
+sub publish {
+    my ($name, @fields) = @_;
+    write_file("$STATE/$name.part", encode_fields(@fields)) and rename "$STATE/$name.part", "$STATE/$name"
+        or die "srun: $STATE/$name: $!\n";
+    return;
+}
+
+sub await {
+    my ($name, $seconds) = @_;
+    my $deadline = time + $seconds;
+    pause(POLL_SECONDS / 2) while !-e "$STATE/$name" && time <= $deadline;
+    return -e "$STATE/$name";
 }
 
 sub step_directory {
@@ -80,17 +96,6 @@ sub stop_grace_seconds {
 # Returns seconds of a clock that nobody sets.
 sub uptime {
     return (split ' ', slurp('/proc/uptime') // time)[0];
-}
-
-# Expands a pattern of Slurm, such as %x-%4j.out, for the first task. Letters without a value stay as they are.
-sub expand_file_name {
-    my ($pattern, %further) = @_;
-    my %values = ('%' => '%', t => 0, n => 0, j => $ENV{SLURM_JOB_ID}, A => $ENV{SLURM_ARRAY_JOB_ID} // $ENV{SLURM_JOB_ID},
-        a => $ENV{SLURM_ARRAY_TASK_ID}, x => $ENV{SLURM_JOB_NAME}, u => $ENV{USER}, N => $ENV{SURESTATE_NODE}, %further);
-    return $pattern =~ s{(%(\d{0,2})(.))}{
-        my ($field, $width, $value) = ($1, $2, $values{$3});
-        !defined $value ? $field : $value =~ /\A\d+\z/ ? sprintf("%0${width}s", $value) : $value
-    }ger;
 }
 
 # Prints an error or a warning of this node, as Slurm's srun does.

@@ -5,27 +5,20 @@
 package Step::Join;
 use strict;
 use warnings;
-use Step::Files qw(by_kind encode_fields read_fields slurp write_file);
-use Step::Job qw(adopt_variables decode_variables fail report scripts_directory state_directory);
-use Step::Process qw(POLL_SECONDS exit_code_of pause);
-use Step::Protocol qw(SIGNAL_BASE VARIABLES_FILE);
+use Step::Files qw(by_kind fields_in read_fields);
+use Step::Job qw(adopt_variables await decode_variables fail publish report scripts_directory state_directory);
+use Step::Process qw(TERMINATED exit_code_of);
+use Step::Protocol qw(VARIABLES_FILE);
 
 # A task is running a moment before its supervisor has described the job.
 use constant START_SECONDS => 30;
 
 my $state = state_directory();
 
-sub fields_of {
-    my ($name) = @_;
-    return by_kind(split /\0/, slurp("$state/$name") // fail("$name: $!"));
-}
-
 sub prepare {
     my ($id) = @_;
-    my $deadline = time + START_SECONDS;
-    pause(POLL_SECONDS) while !-e join('/', $state, VARIABLES_FILE) && time <= $deadline;
-    -e join('/', $state, VARIABLES_FILE) or fail('the job takes no steps from outside (expected: one that this version of the agent has started)');
-    write_file("$state/join-$id", encode_fields(read_fields(\*STDIN))) or fail("$state/join-$id: $!");
+    await(VARIABLES_FILE, START_SECONDS) or fail('the job takes no steps from outside (expected: one that this version of the agent has started)');
+    publish("join-$id", read_fields(\*STDIN));
     return 0;
 }
 
@@ -42,15 +35,15 @@ sub adopt {
 
 sub srun {
     my ($id, @arguments) = @_;
-    adopt(fields_of($_)) for VARIABLES_FILE, "join-$id";
-    unlink "$state/join-$id";
+    adopt(by_kind(fields_in("$state/$_"))) for VARIABLES_FILE, "join-$id";
+    unlink "$state/join-$id" or fail("join-$id: $!");
     my $srun = fork // fail("fork: $!");
     if (!$srun) {
         exec scripts_directory() . '/slurm/srun', '--surestate-joined', @arguments or fail("srun: $!");
     }
     # The agent sends SIGTERM when the caller has gone, which srun ignores in a job. It cancels its step on SIGHUP, and may need
     # longer for that than the agent waits for this process.
-    $SIG{TERM} = sub { kill 'HUP', $srun; exit SIGNAL_BASE + 15 };
+    $SIG{TERM} = sub { kill 'HUP', $srun; exit TERMINATED };
     waitpid $srun, 0;
     return exit_code_of($?);
 }

@@ -7,7 +7,7 @@ use Linux qw(WNOHANG);
 use Step::Protocol qw(NOT_FOUND SIGNAL_BASE);
 
 our @EXPORT_OK = qw(BROKEN_PIPE HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECONDS READ_BYTES WNOHANG
-    signal_of exit_code_of exec_failure exec_failure_code pause read_input ready reset_signals);
+    executable on_path signal_of exit_code_of exec_failure exec_failure_code pause read_input ready reset_signals);
 
 use constant { HUNG_UP => SIGNAL_BASE + 1, INTERRUPTED => SIGNAL_BASE + 2, KILLED => SIGNAL_BASE + 9, TERMINATED => SIGNAL_BASE + 15 };
 use constant { BROKEN_PIPE => SIGNAL_BASE + 13, NOT_EXECUTABLE => 126, POLL_SECONDS => 0.1, READ_BYTES => 65536 };
@@ -29,13 +29,23 @@ sub exec_failure_code {
     return $!{ENOENT} ? NOT_FOUND : NOT_EXECUTABLE;
 }
 
+sub on_path {
+    my ($program, $path) = @_;
+    return map { "$_/$program" } split /:/, $path // $ENV{PATH} // '';
+}
+
+sub executable {
+    my (@paths) = @_;
+    return (grep { -f && -x } @paths)[0];
+}
+
 # Returns why a program could not be executed, for the error in $!. The kernel takes the carriage return
 # of a Windows line end as part of the interpreter's name, and then reports the script as missing.
 sub exec_failure {
     my ($program) = @_;
     my $error = "$program: $!";
     return $error if !$!{ENOENT};
-    my ($path) = grep { -f } $program =~ m{/} ? $program : map { "$_/$program" } split(/:/, $ENV{PATH} // ''), '.';
+    my ($path) = grep { -f } $program =~ m{/} ? $program : on_path($program), "./$program";
     return $error if !defined $path;
     open my $script, '<', $path or return $error;
     sysread $script, my $head, READ_BYTES;

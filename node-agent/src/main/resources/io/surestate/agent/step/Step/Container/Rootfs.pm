@@ -10,7 +10,7 @@ use Linux qw(CLONE_NEWCGROUP CLONE_NEWNS CLONE_NEWUSER MNT_DETACH MS_BIND MS_NOD
 use POSIX ();
 use Step::Container;
 use Step::Container::Accounts;
-use Step::Files qw(by_kind slurp);
+use Step::Files qw(append_file by_kind slurp);
 use Step::Process qw(WNOHANG pause);
 use Step::Protocol qw(NOT_FOUND);
 use Syscalls qw(call make_absent make_directories mount_new open_path parent_of path_of remount restrict_mount try_call unshare_mounts);
@@ -241,14 +241,6 @@ sub keep_plain_root {
     return "plain-root $root", map { 'plain-namespace ' . fileno $_ } @plain_namespaces;
 }
 
-sub record_mount_points {
-    my ($directory, @paths) = @_;
-    open my $list, '>>', "$directory/mount-points" or die "$directory/mount-points: $!\n";
-    print {$list} map { "$_\n" } grep { !/\n/ } @paths;
-    close $list or die "$directory/mount-points: $!\n";
-    return;
-}
-
 # The hooks of CDI specs find the root file system through the state on their input (OCI Runtime Specification, "State").
 sub run_hooks {
     my ($scratch, $description) = @_;
@@ -307,7 +299,7 @@ sub build {
     mount_overlay($directory, $root, "$scratch/directories", $image);
     make_directories($root . resolve($root, '/tmp'));
     my @fields = (keep_plain_root($root, $uid), $description->{cached} ? 'cached 1' : (), map { s/.*\D/chip /r } @chips);
-    record_mount_points($directory, map { mount_one($root, @$_) } @mounts);
+    append_file("$directory/mount-points", "$_\n") or die "$directory/mount-points: $!\n" for grep { !/\n/ } map { mount_one($root, @$_) } @mounts;
     run_hooks($scratch, $description);
 
     chdir $root or die "$root: $!\n";

@@ -6,20 +6,18 @@ use warnings;
 use Fcntl qw(O_RDONLY);
 use Step::Container;
 use Step::Files qw(slurp write_file);
+use Step::Process qw(executable on_path);
 use Syscalls qw(enter_namespace open_path parent_of);
 
 # As under enroot, the data stay uncompressed. Without a limit, mksquashfs would take a quarter of the node's memory.
 my @OPTIONS = qw(-all-root -noappend -no-progress -no-recovery -exit-on-error -no-xattrs -noD -noF -mem 128M -processors 2);
-
-sub program {
-    return (grep { -x } map { "$_/mksquashfs" } split /:/, Step::Container::SYSTEM_PATH)[0];
-}
+my $PROGRAM = executable(on_path('mksquashfs', Step::Container::SYSTEM_PATH));
 
 # Finds before the ranks start what would fail after them.
 sub check {
     my ($path) = @_;
     my $parent = parent_of($path) || '/';
-    die "--container-save: mksquashfs is not installed on this node\n" if !program();
+    die "--container-save: mksquashfs is not installed on this node\n" if !$PROGRAM;
     die "--container-save: $path (expected: a file in a directory that the job can write)\n" if -d $path || !-d $parent || !-w _;
     return;
 }
@@ -51,13 +49,12 @@ sub prepare {
     # An empty file on which a driver's library was mounted would pass for that library on other nodes.
     my @left_out = ((map { "/etc/$_" } keys %added), grep { -z "$root$_" } split /\n/, slurp($container->directory . '/mount-points') // '');
     write_file('excluded', map { substr($_, 1) =~ s{([^\w/.-])}{\\$1}gr . "\n" } @left_out) or die "$scratch/excluded: $!\n";
-    return program(), $root, $target, @OPTIONS, qw(-wildcards -ef excluded), map { ('-p', "etc/$_ f 644 0 0 cat etc-$_") } sort keys %added;
+    return $PROGRAM, $root, $target, @OPTIONS, qw(-wildcards -ef excluded), map { ('-p', "etc/$_ f 644 0 0 cat etc-$_") } sort keys %added;
 }
 
 # The file appears whole or not at all, also if several nodes write it, or if it is the container's own image.
 sub save {
     my ($container, $helper, $path) = @_;
-    die "the container was started by an agent before 0.5.0\n" if !$container->config->{'plain-root'};
     my $partial = parent_of($path) . "/.container-save.$ENV{SURESTATE_NODE}.$$." . int rand 1e9;
     my $status = $helper->run(sub { prepare($container, $helper->path('.'), $partial) });
     return if !$status && rename $partial, $path;
