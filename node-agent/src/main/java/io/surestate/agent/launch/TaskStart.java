@@ -1,5 +1,7 @@
 package io.surestate.agent.launch;
 
+import io.surestate.agent.batch.BatchFiles;
+import io.surestate.agent.batch.RuntimePath;
 import io.surestate.agent.cgroup.CgroupLimits;
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointDirectory;
@@ -16,8 +18,6 @@ import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Prestart;
-import io.surestate.agent.step.BatchFiles;
-import io.surestate.agent.step.StepRuntime;
 import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.CoreShare;
@@ -356,7 +356,7 @@ public final class TaskStart {
             environment.put("SURESTATE_HOSTFILE", hostFiles(directory).hostFile());
             if (task.getGroup().getImage().isEmpty()) {
                 environment.put(
-                        "PATH", StepRuntime.addToPath(environment.getOrDefault("PATH", Tools.PATH), stepRuntime));
+                        "PATH", RuntimePath.addToPath(environment.getOrDefault("PATH", Tools.PATH), stepRuntime));
             }
         }
         return environment;

@@ -1,5 +1,6 @@
 package io.surestate.agent.step;
 
+import io.surestate.agent.batch.RuntimePath;
 import io.surestate.agent.host.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -52,6 +53,6 @@ public final class OlderRuntimes {
                 || name.matches("slurm|step(-.*)?|surestate-park|(?!launcher\\.).*\\.pl")) {
             return !used.containsValue(UNVERSIONED);
         }
-        return name.startsWith(StepRuntime.PREFIX) && !used.containsValue(name);
+        return name.startsWith(RuntimePath.PREFIX) && !used.containsValue(name);
     }
 }

@@ -2,6 +2,7 @@ package io.surestate.agent.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.agent.batch.RuntimePath;
 import io.surestate.agent.host.Scripts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,16 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Installs the programs that sbatch jobs run in their tasks. Each version has a directory of its own, so that a running
  * job keeps the one with which it started. Stateless.
  */
 public final class StepRuntime {
-    /** An agent up to 0.6.0, after a downgrade, deletes what begins with {@code step-}. */
-    static final String PREFIX = "runtime-";
 
     private static final List<String> COMMANDS = List.of(
             "sacct",
@@ -48,7 +45,7 @@ public final class StepRuntime {
     }
 
     static Path install(Path scripts, StepModules modules) throws IOException {
-        Path directory = scripts.toAbsolutePath().resolve(PREFIX + modules.version());
+        Path directory = scripts.toAbsolutePath().resolve(RuntimePath.PREFIX + modules.version());
         write(directory, modules);
 
         // Containers of steps mount something on these, each in a mount namespace of its own.
@@ -77,13 +74,5 @@ public final class StepRuntime {
             }
             Scripts.makeExecutable(file);
         }
-    }
-
-    /** Returns a task's PATH with this version. A job that another has submitted inherits directories of that one's version. */
-    public static String addToPath(String path, Path version) {
-        String scripts = String.valueOf(version.getParent());
-        String inherited = "(?<![^:])(?:" + Pattern.quote(scripts) + "|[^:]*/lib/" + PREFIX
-                + "[-0-9a-f]{36})(?=(?:/slurm)?(?::|$))";
-        return path.replaceAll(inherited, Matcher.quoteReplacement(version.toString())) + ":" + version + ":" + scripts;
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.agent.step;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.agent.batch.RuntimePath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ class StepRuntimeTest {
     void aJobDoesNotInheritTheVersionOfTheJobThatSubmittedIt() {
         String other = "/e/lib/runtime-" + new UUID(1, 2);
 
-        assertThat(StepRuntime.addToPath(
+        assertThat(RuntimePath.addToPath(
                         other + "/slurm:/d/lib/slurm:/d/lib64:/x/d/lib:/d/lib:" + other, Path.of("/d/lib/v")))
                 .isEqualTo("/d/lib/v/slurm:/d/lib/v/slurm:/d/lib64:/x/d/lib:/d/lib/v:/d/lib/v:/d/lib/v:/d/lib");
     }

@@ -1,4 +1,4 @@
-package io.surestate.agent.step;
+package io.surestate.agent.batch;
 
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.EndCode;

@@ -1,4 +1,4 @@
-package io.surestate.agent.step;
+package io.surestate.agent.batch;
 
 import io.surestate.agent.environment.FilePattern;
 import io.surestate.api.BatchSupervisor;
