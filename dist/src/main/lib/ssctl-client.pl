@@ -255,6 +255,7 @@ sub handle {
         $streamed = grep { $_->[0] eq 'O' } @output;
         write_output();
     } elsif ($type ne 'P') {
+        return 'gone' if $type eq 'closed' && $is_step;
         return $type eq 'silent' ? $type : $type eq 'D' && $payload eq 'user' ? 'user' : 'own';
     }
     return;
@@ -353,8 +354,8 @@ sub exec_launcher {
 
 binmode $_ for *STDIN, *STDOUT, *STDERR;
 # The service is asked for every command, since it also prints help and the version. A resident process is started only if needed.
-my $service = sub { connect_to_service() || $is_step && connect_to_agents_service() };
-if ($< == $> && -e '/proc/self/ns/net' && ($is_step || !preloads_networking()) && run_on($service) ne 'own' && $place ne 'own') {
+my $outcome = $< != $> || !-e '/proc/self/ns/net' ? 'own' : $is_step ? plan_step() : preloads_networking() ? 'own' : run_on(\&connect_to_service);
+if ($outcome ne 'own' && $place ne 'own') {
     require($launcher =~ s{/bin/[^/]*\z}{/lib/ssctl-resident.pl}r);
     run_in_resident_process($launcher, $jar);
 }

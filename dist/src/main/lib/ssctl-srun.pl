@@ -5,7 +5,7 @@ use strict;
 
 my ($F_DUPFD, $F_SETFD, $F_SETLK, $F_WRLCK, $LOCK_AT_ONCE, $O_PATH) = (0, 2, 6, 1, 6, 010000000);
 my ($AF_UNIX, $SOCK_STREAM, $MSG_NOSIGNAL) = (1, 1, 0x4000);
-my ($TICKET_MAX, $RETRY_SECONDS, $SILENT_RETRIES, $QUEUED) = (2**48, 0.05, 100, "queued\n");
+my ($TICKET_MAX, $RETRY_SECONDS, $SILENT_RETRIES, $SERVICE_ATTEMPTS, $QUEUED) = (2**48, 0.05, 100, 3, "queued\n");
 # Only so many sruns of a job are planned at one time, each under a start lock.
 my $START_LOCKS = 4;
 
@@ -103,6 +103,16 @@ sub connect_to_agents_service {
         select undef, undef, undef, $RETRY_SECONDS;
     }
     return;
+}
+
+# Returns as run_on does. It waits for an agent or a service that restarts, because a JVM would count towards the job's memory.
+sub plan_step {
+    my $outcome = 'gone';
+    for (my $attempts = 0; $outcome eq 'gone' && $attempts < $SERVICE_ATTEMPTS; $attempts++) {
+        ask_owner('probe');
+        $outcome = run_on(sub { connect_to_service() || connect_to_agents_service() });
+    }
+    return $outcome;
 }
 
 sub become_jvm {

@@ -12,7 +12,7 @@ sub become {
 
 sub spawn {
     my (@command) = @_;
-    $SIG{CHLD} = sub { local $!; queue_frame('C', chr($? & 127 ? $KILLED : $? >> 8)) if $child && waitpid($child, $WNOHANG) > 0 };
+    $SIG{CHLD} = sub { local ($!, $?) = (0, 0); queue_frame('C', chr($? & 127 ? $KILLED : $? >> 8)) if $child && waitpid($child, $WNOHANG) > 0 };
     ($child = fork // return) or become(@command);
     $SIG{CHLD}->();
     return '';

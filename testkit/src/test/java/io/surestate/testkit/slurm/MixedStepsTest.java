@@ -75,8 +75,8 @@ class MixedStepsTest {
                 step remote -n1; await test -e remote
                 step waiting -n1; await eval 'test -p ${SURESTATE_HOSTFILE%/*/*}/.surestate-batch/queue-*/1'
                 step parked -n1; await grep -q park /proc/$!/comm
-                step waiting-jvm -n1 -t 5; await grep -q java /proc/$!/comm
-                step parked-jvm -n1 -t 5; await grep -q park /proc/$!/comm
+                step waiting-jvm -n1 -N1 -t 5; await grep -q java /proc/$!/comm
+                step parked-jvm -n1 -N1 -t 5; await grep -q park /proc/$!/comm
                 touch ready; await test -e upgraded; ln -sf $new ssctl
                 step later -n1; step wide -n2
                 srun -n2 -I true || echo full
@@ -97,7 +97,7 @@ class MixedStepsTest {
             site.startNodes(2);
             site.run(
                     project,
-                    "sbatch -Q old.sh %s; until [ -e ready ]; do [ -n \"$(squeue -h)\" ]; done"
+                    "sbatch -Q old.sh %s; until [ -e ready ]; do sleep 0.1; done"
                             .formatted(released.replace("lib/*", "bin/ssctl")));
             site.upgradeAgent("n1");
 
