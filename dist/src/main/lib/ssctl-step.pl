@@ -2,6 +2,7 @@
 use strict;
 
 my ($O_PATH, $WNOHANG, $KILLED) = (010000000, 1, 137);
+my (undef, undef, undef, undef, @command_line) = @ARGV;
 my $child;
 
 sub become {
@@ -41,7 +42,7 @@ my %OPERATIONS = (
     export   => sub { $ENV{ $_[0] } = $_[1] },
     store    => \&store,
     spawn    => \&spawn,
-    exec     => sub { release_start_lock(); write_output(); become(@_, keep_across_exec()) },
+    exec     => sub { release_start_lock(); write_output(); become(@_, join(',', keep_across_exec()), @command_line) },
 );
 
 sub serve_step {

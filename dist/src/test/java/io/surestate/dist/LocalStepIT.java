@@ -331,7 +331,7 @@ class LocalStepIT {
         assertThat(run("""
                 set -m
                 SLURM_SURESTATE_STRICT=1 srun sh -c 'trap "exit 4" USR1; touch runs; while :; do sleep 0.02; done' 2>said &
-                set +m; await test -e runs; kill -INT $!; await test -s said; kill -USR1 $!; wait $!; echo $?; head -2 said
+                set +m; await test -e runs; kill -INT $!; await test -s said; pkill -USR1 -s 0 -f '[s]run sh.*done$'; wait $!; echo $?; head -2 said
                 """).output().lines())
                 .containsExactly(
                         "4", "srun: interrupt (one more within 1 sec to abort)", "srun: StepId=17.0 task 0: running");

@@ -2,11 +2,13 @@
 package Step::Mode::Feed;
 use strict;
 use warnings;
+use Linux qw(PR_SET_PDEATHSIG SIGKILL);
 use Step::Files qw(write_file);
 use Step::Input;
 use Step::Job qw(fail);
 use Step::Process qw(POLL_SECONDS READ_BYTES pause read_input ready);
 use Step::Protocol qw(FEED_CLOSED FEED_TAKEN);
+use Syscalls qw(try_call);
 
 use constant CHUNK_BYTES => 4 << 20;
 
@@ -15,9 +17,10 @@ sub main {
     return put($chunks, $number, read_input($bytes));
 }
 
-# Feeds all of standard input. A terminal cannot be read from the background, so that is tried again.
+# Feeds standard input for as long as the parent lives. A terminal cannot be read from the background, so that is tried again.
 sub feed_all {
     my ($chunks) = @_;
+    try_call(prctl => PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
     my ($number, $data) = (0, '');
     while (1) {
         my $length = sysread STDIN, $data, READ_BYTES, length $data;

@@ -1,21 +1,19 @@
-# surestate-step lead ID DESCRIPTOR...: is srun while a step runs on its own node alone. It forks the supervisor, passes on signals
-# and input, and records the start and the end. The descriptors show the agent that srun lives, so no other process may keep them.
+# surestate-step lead ID DESCRIPTORS WORD...: is srun while a step runs on its own node alone. It starts the supervisor, passes on
+# signals and input, and records the start and the end. The descriptors show the agent that srun lives, so no other process may keep
+# them. The words are the command line by which scripts find srun, as with pkill -f.
 package Step::Mode::Lead;
 use strict;
 use warnings;
-use Linux qw(PR_SET_PDEATHSIG SIGKILL);
-use Step::Files qw(append_file touch);
+use Step::Files qw(append_file by_kind fields_in touch);
 use Step::Job qw(fail log_step stop_grace_seconds uptime);
 use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of signal_of);
-use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX RUNNING_FILE STOP_FILE STOP_MARGIN_SECONDS);
-use Step::Supervisor;
-use Syscalls qw(try_call);
+use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE RUNNING_FILE STOP_FILE STOP_MARGIN_SECONDS);
 
 use constant WHOLE_INPUT_BYTES_MAX => 4 << 20;
 my %NUMBERS = (INT => 2, USR1 => 10, USR2 => 12);
 my %EXIT_CODES = (HUP => HUNG_UP, INT => INTERRUPTED, TERM => TERMINATED);
 
-my ($directory, $plan, $number, $signalled, $interrupted_at, @descriptors);
+my ($directory, $plan, $number, $signalled, $interrupted_at, $descriptors);
 
 sub forward {
     my ($signal) = @_;
@@ -53,42 +51,40 @@ sub open_input {
     if (length $path) {
         open STDIN, '<', $path or fail("--input: $path (expected: a readable file)", 2);
     }
-    return $plan->{stream} = [1] if (-f STDIN ? -s _ > WHOLE_INPUT_BYTES_MAX : readlink('/proc/self/fd/0') ne '/dev/null');
+    if (-f STDIN ? -s _ > WHOLE_INPUT_BYTES_MAX : readlink('/proc/self/fd/0') ne '/dev/null') {
+        $directory->store(PLAN_FILE, "stream 1\0", $directory->load(PLAN_FILE));
+        return start_child(\&feed_input);
+    }
     local $/ = undef;
     return $directory->store(INPUT_FILE, readline STDIN);
 }
 
 sub feed_input {
-    try_call(prctl => PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
     $SIG{$_} = 'IGNORE' for qw(TTIN QUIT), keys %NUMBERS;
     require Step::Mode::Feed;
     return Step::Mode::Feed::feed_all(Step::Directory->create($directory->id . INPUT_SUFFIX));
 }
 
 sub start_child {
-    my ($handlers, $work) = @_;
+    my ($work) = @_;
     my $child = fork // fail("fork: $!");
     return $child if $child;
-    @SIG{ keys %{$handlers} } = values %{$handlers};
-    for (@descriptors) {
+    for (split /,/, $descriptors) {
         open my $inherited, '<&=', $_ or next;
     }
     exit $work->();
 }
 
 sub main {
-    (undef, $directory, @descriptors) = @_;
-    my $supervisor = Step::Supervisor->new($directory, $$);
-    ($plan, $number) = ($supervisor->{plan}, $supervisor->number);
+    (undef, $directory, $descriptors) = @_;
+    ($plan, $number) = (by_kind(fields_in($directory->path(PLAN_FILE))), $directory->id =~ /(\d+)\z/);
     open_input($_) for @{ $plan->{'copy-input'} // [] };
     my %handlers = (HUP => \&stop, TERM => \&stop, INT => $plan->{interrupt} ? \&interrupt : \&stop, QUIT => sub { },
         USR1 => \&forward, USR2 => \&forward, ALRM => sub { end_step(TERMINATED) });
-    my %inherited = map { $_ => $SIG{$_} // 'DEFAULT' } keys %handlers;
-    $SIG{$_} = $handlers{$_} for grep { !$EXIT_CODES{$_} || $inherited{$_} ne 'IGNORE' } keys %handlers;
+    $SIG{$_} = $handlers{$_} for grep { !$EXIT_CODES{$_} || ($SIG{$_} // '') ne 'IGNORE' } keys %handlers;
     $directory->store(RUNNING_FILE);
     log_step(start => $number, $plan->{record}[0]);
-    start_child(\%inherited, \&feed_input) if $plan->{stream};
-    waitpid start_child(\%inherited, sub { $supervisor->run }), 0;
+    waitpid start_child(sub { exec $0, 'run', $directory->id or fail("$0: $!") }), 0;
     my $status = $?;
     log_step(abort => $number) if signal_of($status);
     return end_step(exit_code_of($status));
