@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -55,13 +56,22 @@ public final class QuotaMeter {
                 claim.getCoresList().stream().mapToLong(CoreShare::getMilli).sum());
         amounts.put(Quotas.MEMORY, claim.getMemoryBytes());
         for (DeviceShare share : claim.getDevicesList()) {
-            for (Device device : node.getDevicesList()) {
-                if (device.getOrdinal() == share.getOrdinal()) {
-                    resources(device).forEach(resource -> amounts.merge(resource, (long) share.getMilli(), Long::sum));
-                }
-            }
+            find(node.getDevicesList(), share)
+                    .or(() -> find(node.getVanishedDevicesList(), share))
+                    .map(this::resources)
+                    .orElse(List.of())
+                    .forEach(resource -> amounts.merge(resource, (long) share.getMilli(), Long::sum));
         }
         return Quantities.of(amounts);
+    }
+
+    private static Optional<Device> find(List<Device> devices, DeviceShare share) {
+        for (Device device : devices) {
+            if (device.getOrdinal() == share.getOrdinal()) {
+                return Optional.of(device);
+            }
+        }
+        return Optional.empty();
     }
 
     /** A partitioned device counts as its partitions. */

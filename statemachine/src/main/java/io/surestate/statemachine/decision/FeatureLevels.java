@@ -251,6 +251,9 @@ public final class FeatureLevels {
     /** A job can start on cordoned nodes, and stay on drained ones. */
     public static final int IGNORED_CORDONS = 12;
 
+    /** An allocated device that vanishes from its node still counts against quotas. */
+    public static final int VANISHED_DEVICES = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

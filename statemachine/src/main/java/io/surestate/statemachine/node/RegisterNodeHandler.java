@@ -1,10 +1,13 @@
 package io.surestate.statemachine.node;
 
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.TaskReport;
@@ -21,11 +24,13 @@ import io.surestate.statemachine.pool.BootFaults;
 import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Registers an agent. The node gets a new epoch, which fences the previous agent's reports. A new boot id proves all
@@ -182,10 +187,28 @@ public final class RegisterNodeHandler {
         }
         PoolMembership.carryOver(txn, heard);
         BootFaults.registered(txn, before, heard);
+        if (txn.hasLevel(FeatureLevels.VANISHED_DEVICES)) {
+            heard.getSpecBuilder().clearVanishedDevices();
+            txn.state().node(hello.getNodeName()).ifPresent(entry -> keepVanished(entry, heard.getSpecBuilder()));
+        }
         Node node = txn.put(heard);
         PoolMembership.learn(txn, before, node);
         reports.apply(txn, hello.getNodeName(), hello.getInventoryList());
         return Outcomes.node(node);
+    }
+
+    /** A claim names a device only by its ordinal, so the node keeps the description of one that is allocated but gone. */
+    private static void keepVanished(NodeEntry before, NodeSpec.Builder spec) {
+        Set<Integer> missing = before.allocations().stream()
+                .flatMap(allocation -> allocation.getClaim().getDevicesList().stream())
+                .map(DeviceShare::getOrdinal)
+                .collect(Collectors.toCollection(TreeSet::new));
+        spec.getDevicesList().forEach(device -> missing.remove(device.getOrdinal()));
+        NodeSpec old = before.node().getSpec();
+        Stream.concat(old.getDevicesList().stream(), old.getVanishedDevicesList().stream())
+                .filter(device -> missing.contains(device.getOrdinal()))
+                .sorted(Comparator.comparingInt(Device::getOrdinal))
+                .forEach(spec::addVanishedDevices);
     }
 
     /** Carries quarantines, health, the cordon, the start times of conditions, and failed starts of this boot over a registration. */

@@ -230,6 +230,29 @@ class ExternalLimitsTest {
         accepted(commit(named("b", on(cluster, "n2", device(0)))));
     }
 
+    private void loseAnAllocatedDevice() {
+        quota(1);
+        accepted(commit(gpu("a", 3)));
+        for (String incarnation : List.of("second", "third")) {
+            assertThat(cluster.run(Commands.register(Plans.accelerated("n1", 2).setIncarnation(incarnation)))
+                            .hasNode())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aDeviceThatVanishesUnderItsHolderStillCounts() {
+        cluster.run(Commands.raiseLevel(FeatureLevels.VANISHED_DEVICES));
+        loseAnAllocatedDevice();
+        overQuota(commit(named("b", on(cluster, "n2", device(0)))));
+    }
+
+    @Test
+    void belowItsLevelAVanishedDeviceDoesNotCount() {
+        loseAnAllocatedDevice();
+        accepted(commit(named("b", on(cluster, "n2", device(0)))));
+    }
+
     @Test
     void anEvictionMakesRoomAndANominationCounts() {
         quota(1);
