@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 final class Normalizer {
     /** These are measured or learned in the background, or belong to the shell, so a run may lack them. */
     private static final Pattern INCIDENTAL = Pattern.compile(
-            "_|CPULoad|.*\\.(telemetry|sizes|predictedRunTime|productive|load|pid|wallOffsetMillis)\\b.*");
+            "_|CPULoad|.*\\.(telemetry|sizes|predictedRunTime|productive|load|pid|usage\\.cpuTime|wallOffsetMillis)\\b.*");
 
     /** These are random, or name the version. */
     private static final Pattern OPAQUE = Pattern.compile("Version|SURESTATE_TOKEN|\\.version|(\\.nodes\\[\\d+])?\\.id"
