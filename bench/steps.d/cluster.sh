@@ -40,13 +40,22 @@ await() {
   exit 1
 }
 
+# start_agent CONFIG: starts an agent in the background, which reports 192 cores if its sysfsRoot is $work/sys.
+start_agent() {
+  if [[ ! -e $work/status ]]; then
+    mkdir -p "$work/sys/devices/system/cpu"
+    echo 0-191 >"$work/sys/devices/system/cpu/online"
+    echo 'Cpus_allowed_list: 0-191' >"$work/status"
+  fi
+  # The nodes have one host name, so Open MPI gives their shared memory segments the same names.
+  unshare --mount sh -c 'mount -t tmpfs shm /dev/shm && mount --bind "$0" /proc/$$/status && exec surestate-agent --config "$1"' \
+    "$work/status" "$1" &
+}
+
 # start_cluster NODES: one server, and agents that each report 192 cores and 8 GPUs. Limits are enforced only if the
 # variable CGROUPS is set, and jobs then run as nobody. The array gpu_models may name the model of each node, from index 1.
 start_cluster() {
   local node gpu isolation="controlGroups: 'OFF'"
-  mkdir -p "$work/sys/devices/system/cpu"
-  echo 0-191 >"$work/sys/devices/system/cpu/online"
-  echo 'Cpus_allowed_list: 0-191' >"$work/status"
   printf '%s\n' 'clusterId: bench' 'serverId: s1' "dataDir: $work/s1" \
     'servers: [{id: s1, peer: "127.0.0.1:7301", client: "127.0.0.1:7300"}]' >"$work/s1.yaml"
   SURESTATED_HEAP=512m surestated --config "$work/s1.yaml" --bootstrap >"$work/s1.log" 2>&1 &
@@ -63,9 +72,7 @@ start_cluster() {
     printf '%s\n' 'clusterId: bench' "nodeName: n$node" "address: 127.0.0.$node" 'servers: ["127.0.0.1:7300"]' \
       "dataDir: $work/n$node" "sysfsRoot: $work/sys" "discovery: {plugins: [$work/gpus-$node]}" \
       "drivers: {$isolation, pinCores: false, images: [$work]}" "${@:2}" >"$work/n$node.yaml"
-    # The nodes have one host name, so Open MPI gives their shared memory segments the same names.
-    unshare --mount sh -c 'mount -t tmpfs shm /dev/shm && mount --bind "$0" /proc/$$/status && exec surestate-agent --config "$1"' \
-      "$work/status" "$work/n$node.yaml" >"$work/n$node.log" 2>&1 &
+    start_agent "$work/n$node.yaml" >"$work/n$node.log" 2>&1
   done
   for _ in {1..120}; do
     [[ $(ssctl node list 2>/dev/null | grep -c 'READY.* 8 of 8') != "$1" ]] || return 0

@@ -41,10 +41,15 @@ chmod 755 timed
 
 start_surestate() {
   ssctl cluster init --dir cluster --cluster-id bench --host n1=127.0.0.1 >/dev/null
-  ssctl cluster enrol login --dir cluster --role login >/dev/null
   sed -i "s|/var/lib|$work|; s|^drivers:|&\n  controlGroups: 'OFF'|" cluster/hosts/n1/*.yaml
   surestated --config cluster/hosts/n1/surestated.yaml --bootstrap >server.log 2>&1 &
   surestate-agent --config cluster/hosts/n1/surestate-agent.yaml >agent.log 2>&1 &
+  start_login_host
+}
+
+# start_login_host: enrols this host in the directory "cluster", and makes the accounts members of a tenant.
+start_login_host() {
+  ssctl cluster enrol login --dir cluster --role login >/dev/null
   mkdir /run/surestate-login
   surestate-login --config cluster/hosts/login/surestate-login.yaml >login.log 2>&1 &
   login=$!
