@@ -51,14 +51,14 @@ public final class ExecCall implements AutoCloseable {
     /** Returns whether there is a next attempt. */
     private boolean backOff(Failure failure, Retries retries, ExecPacing pacing) {
         ErrorDetail why = failure.detail();
-        if (why.getCode() == ErrorCode.ERROR_CODE_NOT_LEADER && retries.isFirstAttempt()) {
+        if (why.getCode() == ErrorCode.ERROR_CODE_NOT_LEADER && retries.failedAttempts() == 0) {
             return retries.again(stream.endpoint, why);
         }
         boolean stays = why.getCode() != ErrorCode.ERROR_CODE_NOT_LEADER
                 && ErrorDetails.attached(failure.cause()).isPresent()
                 && pacing.isServing(stream.endpoint);
         return (stays ? retries.againThere(why) : retries.again(stream.endpoint, why))
-                && retries.waited(pacing.spreadMillis());
+                && retries.waited(pacing.spreadMillis(retries.failedAttempts()));
     }
 
     private Stream open(Retries retries) {

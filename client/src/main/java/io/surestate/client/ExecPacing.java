@@ -13,10 +13,11 @@ import java.util.random.RandomGenerator;
  */
 final class ExecPacing {
     /** An attempt gives up its turn after this time, so that silent nodes do not hold back the others. */
-    static final long TURN_MILLIS_MAX = 1_000;
+    static final long TURN_MILLIS_MAX = 5_000;
 
     private static final int TURNS = 64;
     private static final long SPREAD_MILLIS_PER_EXEC = 4;
+    private static final int SPREAD_GROWTH_MAX = 5;
     private static final long SERVING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Start(Endpoint server, long nanos) {}
@@ -63,7 +64,8 @@ final class ExecPacing {
     }
 
     /** Returns what to add to a backoff, so that the rate of retries does not grow with the number of Execs. */
-    long spreadMillis() {
-        return random.nextLong(1 + SPREAD_MILLIS_PER_EXEC * (starting.get() - 1));
+    long spreadMillis(int attempts) {
+        return random.nextLong(
+                1 + Math.min(attempts, SPREAD_GROWTH_MAX) * SPREAD_MILLIS_PER_EXEC * (starting.get() - 1));
     }
 }

@@ -26,8 +26,8 @@ final class Retries {
                 client.clock().nanos() + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TIMEOUT_NANOS_MAX);
     }
 
-    boolean isFirstAttempt() {
-        return attempts == 0;
+    int failedAttempts() {
+        return attempts;
     }
 
     long millisLeft() {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Relays an exec session between a client and the task's agent, or forwards it to the leader. Thread-safe. */
 public final class ExecRelay {
     private static final int CALLERS_MAX = 1_000;
-    private static final long ATTACH_SECONDS_MAX = 15;
+    private static final long ATTACH_SECONDS_MAX = 30;
 
     private final Orders orders;
     private final String self;
