@@ -12,6 +12,8 @@ public enum StepExec {
     FEED,
     /** The Exec delivers a stop, a signal or a time limit. */
     CONTROL,
+    /** The Exec brings a request of another node to the owner of the job's steps. */
+    ASK,
     /** The Exec waits until the processes of a step are gone. */
     REAP;
 
@@ -30,7 +32,8 @@ public enum StepExec {
     private static StepExec ofMode(String mode) {
         return switch (mode) {
             case "feed" -> FEED;
-            case "stop", "ask" -> CONTROL;
+            case "stop" -> CONTROL;
+            case "ask" -> ASK;
             case "reap" -> REAP;
             default -> LAUNCH;
         };

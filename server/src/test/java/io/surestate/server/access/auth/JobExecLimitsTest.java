@@ -18,7 +18,7 @@ class JobExecLimitsTest {
         JobExecLimits limits = new JobExecLimits(cluster.server::state);
 
         List<Runnable> open = Stream.generate(() -> limits.admit(wide))
-                .limit(3 * (4 * 18 + 16 + 64))
+                .limit(3 * (5 * 18 + 16 + 64))
                 .toList();
 
         assertThatThrownBy(() -> limits.admit(wide)).hasMessageContaining("than its allocations allow");

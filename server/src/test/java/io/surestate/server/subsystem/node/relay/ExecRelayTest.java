@@ -70,7 +70,7 @@ class ExecRelayTest {
 
     @Test
     void theCoresOfATaskBoundEachKindOfExecApart() {
-        for (String mode : List.of("attach", "feed", "reap", "stop")) {
+        for (String mode : List.of("attach", "feed", "ask", "reap", "stop")) {
             assertThat(admitted(30, "n", "surestate-step", mode)).as(mode).isEqualTo(20);
         }
 
