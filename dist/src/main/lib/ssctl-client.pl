@@ -284,8 +284,8 @@ sub relay {
     }
     exit $signalled if $signalled;
     return $outcome if !$writes && !$streamed;
-    push @output, ['E', 'ssctl: the process that ran this command stopped; '
-        . ($writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n")];
+    push @output, ['E', 'ssctl: the process that ran this command stopped; ' . ($is_step ? "the step is cancelled\n"
+        : $writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n")];
     return finish($writes ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
 }
 

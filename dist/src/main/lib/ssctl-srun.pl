@@ -39,6 +39,12 @@ sub release_start_lock {
     return;
 }
 
+# The agent finds a task's processes by their variables, and the longest have no room for a prefix.
+sub stays_as_it_is {
+    my ($name) = @_;
+    return $name =~ /\ASURESTATE_\w+\z/ || length "$name$ENV{$name}" > 131_000;
+}
+
 # Replaces this process by a shell or by flock(1), which need a fraction of its memory, and which then start this script again.
 # The shell waits for the agent's word. If the agent restarts instead, all sruns wake at once, and so wait for a start lock.
 sub wait_outside {
@@ -46,7 +52,7 @@ sub wait_outside {
     my @again = ($^X, '-tXC0', __FILE__, @arguments);
     # A shell would drop some variables, and obey others.
     my $count = 0;
-    %ENV = map { /\ASURESTATE_\w+\z/ ? ($_ => $ENV{$_}) : ('SAVED_' . $count++ => "$_=$ENV{$_}") } keys %ENV;
+    %ENV = map { stays_as_it_is($_) ? ($_ => $ENV{$_}) : ('SAVED_' . $count++ => "$_=$ENV{$_}") } keys %ENV;
     @ENV{qw(PATH SRUN_RESUMES)} = ('/usr/bin:/bin', join ' ', $ticket, fcntl(STDIN, $F_DUPFD, 3), keep_across_exec());
     open STDIN, '<&', $owner if $for_slots;
     restore_signals();
@@ -67,7 +73,7 @@ sub resume {
     open STDIN, '<&', $input;
     opendir my $open, '/proc/self/fd';
     $start_lock = adopt(grep { readlink("/proc/self/fd/$_") =~ m{/[.]surestate-batch/start-} } readdir $open);
-    %ENV = map { /\ASAVED_/ ? split /=/, $ENV{$_}, 2 : /\ASURESTATE_/ ? ($_ => $ENV{$_}) : () } keys %ENV;
+    %ENV = map { /\ASAVED_/ ? split /=/, $ENV{$_}, 2 : stays_as_it_is($_) ? ($_ => $ENV{$_}) : () } keys %ENV;
     return;
 }
 

@@ -55,6 +55,7 @@ final class ServedClasses {
                     "slurm.step.JobConnection",
                     "slurm.step.JvmSrun",
                     "slurm.step.LockedSlots",
+                    "slurm.step.PmiPort",
                     "slurm.step.StepCoordinator",
                     "slurm.step.StepRelay",
                     "slurm.submit.InteractiveJob")

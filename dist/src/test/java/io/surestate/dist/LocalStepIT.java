@@ -270,8 +270,9 @@ class LocalStepIT {
     void waitingStepsKeepTheirOrderAndAllThatTheyInherit() {
         assertThat(runFarm("""
                 module() { echo loaded; }; export -f module
+                export LONG=$(printf %0131062d 1)
                 for i in 1 2 3 4; do
-                  queue srun -c2 bash -c 'read -r i; echo $i $SLURM_STEPID $(module) $(cat <&7) $(ls /proc/self/fd); exit $i' <<<$i 7<<<seven 2>/dev/null
+                  queue srun -c2 bash -c 'read -r i; echo $i $SLURM_STEPID $(module) $(cat <&7 | cut -c-${#LONG}) $(ls /proc/self/fd); exit $i' <<<$i 7<<<seven 2>/dev/null
                   pids[i]=$!
                 done
                 kill ${pids[2]}; wait ${pids[2]}; codes=$?
@@ -311,6 +312,7 @@ class LocalStepIT {
             PERL5OPT=-Mabsent PERLIO=:utf8 PERL_UNICODE=SDA srun -n2 printenv PERL5OPT | uniq ~ -Mabsent
             PATH=$SURESTATE_SCRIPTS/slurm TZ=AAA3BBB JAVA_TOOL_OPTIONS=-Da=b srun /bin/echo @file ~ @file
             seq 900000 | srun -n2 wc -l | xargs ~ 900000 900000
+            echo a >log; srun -o /dev/stdout echo b >>log; xargs <log ~ a b
             seq 3 >in; srun -n2 -i in wc -l | xargs ~ 3 3
             srun -n2 touch made >&- 2>&-; echo $? made* ~ 0 made
             srun -n2 sh -c 'readlink /proc/$(cut -d\\  -f4 /proc/$PPID/stat)/exe' | grep -c perl ~ 2

@@ -104,7 +104,7 @@ public final class StepProtocol {
     /** This variable tells ssctl for how many milliseconds its step has already waited in a queue of the agent's srun. */
     public static final String WAITED_VARIABLE = "SURESTATE_SRUN_WAITED_MILLIS";
 
-    /** The step relay greets with this. The next three are the types of its frames, and srun sends the last. */
+    /** The step relay for jobs of 0.6.0 greets with this. The next three are the types of its frames, and srun sends the last. */
     public static final String RELAY_READY = "H";
 
     public static final String RELAY_OUTPUT = "O";

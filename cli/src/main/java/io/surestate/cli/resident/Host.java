@@ -40,8 +40,9 @@ record Host(boolean shared, Path program, String greeting, String mounts, Option
                         .findFirst());
     }
 
+    /** The program is the last entry of the class path. */
     static Host ofThisProgram(boolean shared) throws IOException {
-        return of(shared, Path.of(System.getProperty("java.class.path")));
+        return of(shared, Path.of(System.getProperty("java.class.path").replaceFirst(".*:", "")));
     }
 
     private static String namespace(String kind) throws IOException {

@@ -64,7 +64,7 @@ final class RelayedStep {
             srun.write(UTF_8.encode(StepProtocol.RELAY_READY));
             StepJournal journal = new StepJournal(job, read(Integer.BYTES).getInt(), context.time());
             JobAllocation.Host host = job.hosts().get(read(Integer.BYTES).getInt());
-            ByteString plan = fields(journal, host, readPart().toStringUtf8()).concat(readPart());
+            ByteString plan = fields(host, readPart().toStringUtf8()).concat(readPart());
             runTask(journal, new RemoteTasks(context, session, job, host, journal.id()), plan, readPart());
         } catch (IOException srunGone) {
             // No task has been started.
@@ -72,7 +72,7 @@ final class RelayedStep {
     }
 
     /** Returns the fields of the plan that srun leaves to the relay. */
-    private ByteString fields(StepJournal journal, JobAllocation.Host host, String limits) {
+    private ByteString fields(JobAllocation.Host host, String limits) {
         return ByteString.copyFromUtf8(String.join(
                 "\0",
                 PlannedStep.runningSteps(LockedSlots.runningSteps(job)),

@@ -310,6 +310,8 @@ final class StepPlan {
                 .boxed()
                 .flatMap(local -> Stream.of(JobOption.OUTPUT, JobOption.ERROR)
                         .flatMap(stream -> file(stream, node, local).stream()))
+                // These name the streams of srun, which may have earlier output.
+                .filter(name -> !name.matches("/dev/std(out|err)"))
                 .map(directory()::resolve);
     }
 

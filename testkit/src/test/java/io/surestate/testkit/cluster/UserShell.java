@@ -2,6 +2,7 @@ package io.surestate.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Runs command lines as a user does, in a cluster's directory and with {@code ssctl} from the test's class path. */
 public final class UserShell {
@@ -44,10 +43,10 @@ public final class UserShell {
         script(bin.resolve("ssctl"), """
                 run() { exec '%s' -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=96m -Xlog:disable \\
                   -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dslf4j.internal.verbosity=ERROR "$@"; }
-                [ -z "$SSCTL_MAIN" ] || run $SSCTL_OPTS -cp "${0%%/bin/*}"/lib/*.jar $SSCTL_MAIN "$@"
+                program=${SSCTL_MAIN:+:${0%%/bin/*}/lib/surestate-cli-test.jar}
                 # The build's class archive is of no use to other accounts, or to jobs that do not see it.
-                [ ! -O '%s' ] || run -XX:SharedArchiveFile='%2$s' -cp '%s' %s "$@"
-                run -cp '%s' %4$s "$@"
+                [ ! -O '%s' ] || run -XX:SharedArchiveFile='%2$s' -cp '%s'"$program" ${SSCTL_MAIN:-%s} "$@"
+                run -cp '%s'"$program" ${SSCTL_MAIN:-%4$s} "$@"
                 """.formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
                         ClassArchives.ofSsctl().map(Path::toString).orElse(""),
@@ -57,22 +56,15 @@ public final class UserShell {
     }
 
     /** Completes the installation of {@code ssctl} by the thin client, so that srun in a job is what users have. */
-    public void installThinClient(String classPath) throws IOException {
+    public void installThinClient() throws IOException {
         Path lib = Files.createDirectories(bin.resolveSibling("lib"));
-        try (DirectoryStream<Path> scripts = Files.newDirectoryStream(Path.of("../dist/src/main/lib"), "*.pl")) {
+        try (DirectoryStream<Path> scripts = Files.newDirectoryStream(Repository.file("dist/src/main/lib"), "*.pl")) {
             for (Path script : scripts) {
                 Files.copy(script, lib.resolve(script.getFileName()));
             }
         }
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes()
-                .putValue(
-                        "Class-Path",
-                        Stream.of(classPath.split(":", -1))
-                                .map(entry -> Path.of(entry).toUri().toString())
-                                .collect(Collectors.joining(" ")));
-        new JarOutputStream(Files.newOutputStream(lib.resolve("surestate-cli-test.jar")), manifest).close();
+        // The client and its resident process only compare this file.
+        new JarOutputStream(Files.newOutputStream(lib.resolve("surestate-cli-test.jar")), new Manifest()).close();
     }
 
     public static Path script(Path file, String text) throws IOException {

@@ -96,7 +96,6 @@ class RemoteStepsTest extends TwoNodeSlurm {
 
     @ParameterizedTest
     @ValueSource(strings = {"srun", "$SSCTL slurm srun"})
-    @Tag("smoke")
     void theSlotsOfAKilledSrunAreFreeOnlyWhenItsDaemonsAreGone(String srun) throws Exception {
         assertThat(batch("""
                 #SBATCH -N2 --stop-grace=1s

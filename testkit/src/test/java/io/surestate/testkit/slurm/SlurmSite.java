@@ -39,9 +39,8 @@ final class SlurmSite implements AutoCloseable {
         layout = server.with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         // Jobs have a /tmp of their own, which hides a checkout that lies there.
-        String classPath = UserShell.publicClassPath(root);
-        shell = new UserShell(layout, classPath);
-        shell.installThinClient(classPath);
+        shell = new UserShell(layout, UserShell.publicClassPath(root));
+        shell.installThinClient();
         commands = Files.createDirectories(root.resolve("slurm"));
         for (String command : COMMANDS.split(" ", -1)) {
             UserShell.script(commands.resolve(command), "exec ssctl slurm " + command + " \"$@\"");

@@ -63,13 +63,13 @@ public final class ExecReaper implements StepReaper {
     }
 
     @Override
-    public CompletableFuture<Boolean> reap(StepOwner.Question question, boolean reported) {
+    public CompletableFuture<Boolean> reap(StepOwner.Question question, boolean settled) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         return question instanceof StepOwner.Delegated delegated
                                 ? hasEnded(delegated)
-                                : reapNow((StepOwner.Remains) question, reported);
+                                : reapNow((StepOwner.Remains) question, settled);
                     } catch (IOException | RuntimeException failed) {
                         if (!hasWarned.getAndSet(true)) {
                             LOG.warn(
@@ -90,17 +90,18 @@ public final class ExecReaper implements StepReaper {
         return answer.toString(StandardCharsets.US_ASCII).strip().equals(OwnerProtocol.ENDED);
     }
 
-    private boolean reapNow(StepOwner.Remains remains, boolean reported) throws IOException {
+    private boolean reapNow(StepOwner.Remains remains, boolean settled) throws IOException {
+        // A job that is being stopped takes no commands, but its script may still start a step to clean up.
+        if (local.over(directory.id())) {
+            return settled;
+        }
         Allocation own = task.get().getAllocation();
         String step = own.getTask().getGroup() + "." + own.getTask().getIndex() + "." + remains.step();
         ExecStart target = target(remains.slots());
         if (target.getNode().equals(own.getNode())
                 || (target.getGroup().equals(own.getTask().getGroup())
                         && target.getIndex() == own.getTask().getIndex())) {
-            // A task that is being stopped takes no commands, but its script may still start a step to clean up.
-            return local.over(directory.id())
-                    ? reported
-                    : runHere(command(target, "reap", step)) == StepProtocol.REAPED;
+            return runHere(command(target, "reap", step)) == StepProtocol.REAPED;
         }
         int code = runThere(command(target, "reap", step));
         if (!UNKNOWN_MODE.contains(code)) {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /** Learns how the steps of a task have ended, from the log of their sruns and from their nodes, and tells the owner. Not thread-safe. */
 final class StepEnds {
-    private static final Pattern REPORT = Pattern.compile("(cancel|abort|end) (1?[0-9]{1,9}) [0-9]+ ?([0-9]*)");
+    private static final Pattern REPORT =
+            Pattern.compile("(start|cancel|abort|end) (1?[0-9]{1,9}) [0-9]+ ?([0-9]*).*", Pattern.DOTALL);
 
     /** A supervisor that was killed, or that has ended its ranks early, gives one of these exit codes. */
     private static final String KILLED = "137";
@@ -37,8 +38,8 @@ final class StepEnds {
     /** The srun of these steps cannot vouch for all their nodes. */
     private final Set<Integer> cutShort = new HashSet<>();
 
-    /** The srun of these steps has reported their end, and they still have slots. */
-    private final Set<Integer> reported = new HashSet<>();
+    /** These steps have a record of their start, and none of their end. */
+    private final Set<Integer> open = new HashSet<>();
 
     private final Map<StepOwner.Question, CompletableFuture<Boolean>> calls = new HashMap<>();
     private final Map<StepOwner.Question, Long> retryMillis = new HashMap<>();
@@ -69,12 +70,15 @@ final class StepEnds {
         Matcher report = REPORT.matcher(line);
         int number = report.matches() ? Integer.parseInt(report.group(2)) : -1;
         owner.ticketOf(number).ifPresent(ticket -> {
-            if (!report.group(1).equals("end")) {
+            if (report.group(1).equals("start")) {
+                open.add(number);
+            } else if (!report.group(1).equals("end")) {
                 cutShort.add(number);
             } else if (cutShort.contains(number) || List.of(KILLED, TERMINATED).contains(report.group(3))) {
-                reported.add(number);
+                open.remove(number);
                 owner.cancel(ticket);
             } else {
+                open.remove(number);
                 owner.complete(number);
             }
         });
@@ -92,18 +96,17 @@ final class StepEnds {
                 calls.remove(question);
             }
         });
-        List<StepOwner.Question> open = Stream.<StepOwner.Question>concat(owner.remains(), owner.delegated())
+        List<StepOwner.Question> questions = Stream.<StepOwner.Question>concat(owner.remains(), owner.delegated())
                 .toList();
-        retryMillis.keySet().retainAll(new HashSet<>(open));
-        open.stream()
+        retryMillis.keySet().retainAll(new HashSet<>(questions));
+        questions.stream()
                 .filter(question -> !calls.containsKey(question) && retryMillis.getOrDefault(question, 0L) <= nowMillis)
                 .sorted(Comparator.comparing(question -> retryMillis.getOrDefault(question, 0L)))
                 .limit(CALLS_MAX - calls.size())
                 .toList()
                 .forEach(question -> {
                     CompletableFuture<Boolean> call = reaper.reap(
-                            question,
-                            question instanceof StepOwner.Remains remains && reported.contains(remains.step()));
+                            question, question instanceof StepOwner.Remains remains && !open.contains(remains.step()));
                     calls.put(question, call);
                     var unused = call.whenComplete((gone, failure) -> onAnswer.run());
                 });
@@ -116,7 +119,7 @@ final class StepEnds {
             owner.reaped(remains.step(), remains.slots().node());
             if (owner.ticketOf(remains.step()).isEmpty()) {
                 cutShort.remove(remains.step());
-                if (!reported.remove(remains.step())) {
+                if (open.remove(remains.step())) {
                     files.record("end", remains.step(), TERMINATED);
                 }
             }

@@ -8,9 +8,9 @@ public interface StepReaper extends AutoCloseable {
      * Returns at once. The result is true only on proof that the step has no process left on the node or, if it is
      * delegated, on any.
      *
-     * @param reported says that srun has waited for the step's ranks on its own node
+     * @param settled says that srun has waited for the step's ranks, or has not started any
      */
-    CompletableFuture<Boolean> reap(StepOwner.Question question, boolean reported);
+    CompletableFuture<Boolean> reap(StepOwner.Question question, boolean settled);
 
     @Override
     default void close() {}

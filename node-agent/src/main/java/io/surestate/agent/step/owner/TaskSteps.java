@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** Answers the sruns of one task as its {@link StepOwner} decides, in the {@link OwnerProtocol}. Not thread-safe. */
 final class TaskSteps {
     private static final long SILENT_MILLIS = (long) StepProtocol.SLOT_SILENT_POLLS * StepProtocol.SLOT_POLL_MILLIS;
+    private static final long CLAIM_MILLIS = 3_000;
     private static final String TOO_MANY = "too many steps wait on this node (expected: fewer at one time)";
 
     private final OwnerJournal journal;
@@ -28,6 +29,9 @@ final class TaskSteps {
     private final Map<SrunConnection, Long> connections = new HashMap<>();
 
     private final Map<Long, Waiter> waiters = new HashMap<>();
+
+    /** This has the time at which each srun was woken that has not spoken since. */
+    private final Map<Long, Long> wokenMillis = new HashMap<>();
 
     /** Gives a task what all tasks of the node share. */
     interface Node {
@@ -43,7 +47,7 @@ final class TaskSteps {
         void wake();
     }
 
-    /** Describes an srun that has been told to wait. A time is {@link Long#MAX_VALUE} if nothing is due. */
+    /** Describes an srun whose step is queued. A time is {@link Long#MAX_VALUE} if nothing is due. */
     private record Waiter(SrunConnection connection, long messageMillis, long deadlineMillis) {}
 
     TaskSteps(OwnerFiles files, StepReaper reaper, Node node) throws IOException {
@@ -78,6 +82,7 @@ final class TaskSteps {
             WordReader in = new WordReader(request);
             long ticket = in.number(0, OwnerProtocol.TICKET_MAX);
             connections.put(connection, ticket);
+            wokenMillis.remove(ticket);
             return switch (in.word()) {
                 case OwnerProtocol.PROBE -> ends.hasEnded(ticket) ? OwnerProtocol.ENDED : Long.toString(ticket);
                 case OwnerProtocol.SERVICE -> node.commandService();
@@ -116,8 +121,20 @@ final class TaskSteps {
     }
 
     private void wakeSrun(long ticket) {
-        Optional.ofNullable(waiters.remove(ticket))
-                .ifPresent(waiter -> waiter.connection().send(""));
+        Optional.ofNullable(waiters.remove(ticket)).ifPresent(waiter -> {
+            wokenMillis.put(ticket, node.nowMillis());
+            waiter.connection().send("");
+        });
+    }
+
+    /** Takes back the slots that others wait for from an srun that has not fetched them, as one under SIGSTOP. It can ask anew. */
+    private void revokeUnclaimed(long now) {
+        wokenMillis.keySet().removeIf(ticket -> !owner.knows(ticket));
+        wokenMillis.forEach((ticket, since) -> {
+            if (now - since > CLAIM_MILLIS && !waiters.isEmpty()) {
+                owner.grant(ticket).ifPresent(grant -> owner.complete(grant.number()));
+            }
+        });
     }
 
     /** Frees the slots of the steps that have ended, and passes them on. */
@@ -130,6 +147,7 @@ final class TaskSteps {
                 .filter(ticket -> !connected.contains(ticket))
                 .toList());
         ends.reap(now, node::wake);
+        revokeUnclaimed(now);
         owner.schedule(this::wakeSrun);
         new HashMap<>(waiters).forEach((ticket, waiter) -> {
             if (now >= waiter.deadlineMillis()) {

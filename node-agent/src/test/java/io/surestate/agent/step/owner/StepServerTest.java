@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,8 @@ class StepServerTest {
 
     private final BlockingQueue<CompletableFuture<Boolean>> calls = new LinkedBlockingQueue<>();
     private final List<Srun> sruns = new ArrayList<>();
+    private final AtomicLong clock = new AtomicLong();
+    private volatile boolean jobStops;
     private TaskDirectory task;
     private StepServer server;
 
@@ -62,14 +65,15 @@ class StepServerTest {
 
     private StepServer newServer() throws IOException {
         return new StepServer(
-                directory -> (remains, reported) -> {
-                    CompletableFuture<Boolean> call = new CompletableFuture<>();
+                directory -> (remains, settled) -> {
+                    CompletableFuture<Boolean> call =
+                            jobStops ? CompletableFuture.completedFuture(settled) : new CompletableFuture<>();
                     calls.add(call);
                     return call;
                 },
                 () -> "",
                 new SrunAllowance(() -> 0, (id, bytes) -> {}),
-                () -> 0,
+                clock::get,
                 work -> new Thread(work).start());
     }
 
@@ -145,6 +149,35 @@ class StepServerTest {
     void aBadOrHugeRequestIsRefusedAndHarmsNoOther(String request) throws IOException {
         assertThat(new Srun().ask(request)).startsWith("refused ");
         assertThat(new Srun().ask(2 + BOTH)).startsWith("granted 0 ");
+    }
+
+    @Test
+    void anSrunThatDiesBeforeItsStartKeepsNoSlotsFromTheCleanUpOfAStoppedJob() throws IOException {
+        jobStops = true;
+        Srun killed = new Srun();
+        killed.ask(1 + BOTH);
+        Srun next = new Srun();
+        assertThat(next.ask(2 + BOTH)).isEqualTo("queued");
+
+        killed.channel.close();
+
+        assertThat(next.answers.readLine()).isEmpty();
+    }
+
+    @Test
+    void aSuspendedSrunLosesItsTurn() throws IOException {
+        new Srun().ask(1 + BOTH);
+        Srun suspended = new Srun();
+        suspended.ask(2 + BOTH);
+        report("end 0 5 0\n");
+        Srun next = new Srun();
+        assertThat(next.ask(3 + BOTH)).isEqualTo("queued");
+
+        clock.set(4_000);
+
+        assertThat(next.answers.readLine()).isEmpty();
+        assertThat(suspended.answers.readLine()).isEmpty();
+        assertThat(suspended.ask(2 + BOTH)).isEqualTo("queued");
     }
 
     @Test

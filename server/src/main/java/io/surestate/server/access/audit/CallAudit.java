@@ -92,7 +92,7 @@ public final class CallAudit {
         }
     }
 
-    /** While the leader changes, the Execs of all steps are told to try again before their tokens can be verified. */
+    /** While the leader changes, the Execs of all steps get retryable refusals before their tokens can be verified. */
     private Category categoryOf(ErrorDetail refusal) {
         boolean anonymous = caller.getPrincipal().isEmpty();
         if (refusal.getRetryable() && (isExecOfJob() || (anonymous && permission == Permission.EXEC))) {
