@@ -90,7 +90,16 @@ final class RequestedSignals {
         return all.stream().filter(pid -> !spared.contains(pid));
     }
 
+    /** An srun is a JVM, the thin client, the shell in which that waits, or the lead of a local step. */
     private static boolean isSrun(List<String> commandLine) {
-        return Collections.indexOfSubList(commandLine, List.of("slurm", "srun")) > 0;
+        List<String> names = commandLine.stream()
+                .map(word -> word.substring(word.lastIndexOf('/') + 1))
+                .toList();
+        return Collections.indexOfSubList(commandLine, List.of("slurm", "srun")) > 0
+                || Stream.of(
+                                List.of("-tXC0", "srun"),
+                                List.of("-tXC0", "ssctl-srun.pl"),
+                                List.of(StepProtocol.STEP_PROGRAM, "lead"))
+                        .anyMatch(words -> Collections.indexOfSubList(names, words) > 0);
     }
 }

@@ -53,10 +53,13 @@ public final class UserShell {
                         ClassArchives.jars(),
                         ClassArchives.SSCTL,
                         classPath));
+        if (!Files.exists(bin.resolveSibling("lib"))) {
+            installThinClient();
+        }
     }
 
     /** Completes the installation of {@code ssctl} by the thin client, so that srun in a job is what users have. */
-    public void installThinClient() throws IOException {
+    private void installThinClient() throws IOException {
         Path lib = Files.createDirectories(bin.resolveSibling("lib"));
         try (DirectoryStream<Path> scripts = Files.newDirectoryStream(Repository.file("dist/src/main/lib"), "*.pl")) {
             for (Path script : scripts) {

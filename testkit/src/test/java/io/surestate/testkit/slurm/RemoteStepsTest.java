@@ -145,4 +145,26 @@ class RemoteStepsTest extends TwoNodeSlurm {
                 touch go; wait $!; srun -n1 printenv SLURM_STEPID
                 """)).containsExactly("refused", "n2", "refused", "3");
     }
+
+    @Test
+    void aSignalToTheWholeJobReachesEachTaskOnceAndSparesEverySrun() throws Exception {
+        Files.writeString(project.resolve("job.sh"), """
+                #!/bin/bash
+                #SBATCH -N2 -o job.out -e errors.out -t 4
+                await() { until "$@"; do sleep 0.1; done; }
+                trap : HUP
+                for i in 1 2; do
+                  srun -n1 sh -c 'trap "echo hup; exit" HUP; touch runs$0; while :; do sleep 0.1; done' $i & pids+=($!)
+                  await test -e runs$i
+                done
+                srun -n2 echo waited & await grep -qx sh /proc/$!/comm
+                touch ready; await grep -q waited job.out
+                for pid in "${pids[@]}" $!; do wait $pid; codes+=$?; done; echo $codes
+                """);
+
+        assertThat(
+                        run(
+                                "sbatch -QW job.sh & until test -e ready; do sleep 0.1; done; scancel --me --full -s HUP; wait; cat job.out"))
+                .containsExactly("hup", "hup", "waited", "waited", "000");
+    }
 }

@@ -227,7 +227,7 @@ class SlurmJobsTest {
         // Sends what the agent sends before the time limit, without depending on the time.
         assertThat(run("job=" + uid + "\n" + """
     for task in 0 1; do
-      ssctl job exec $job/main/$task -- sh -c 'kill -USR1 $(grep -la "surestate-batch.task[s]=" /proc/[0-9]*/cmdline | cut -d/ -f3)'
+      ssctl job exec $job/main/$task -- sh -c 'kill -USR1 $(grep -la "/surestate-batc[h]" /proc/[0-9]*/cmdline | cut -d/ -f3)'
     done
     until test -e hup0 -a -e hup1; do sleep 0.1; done
     scancel -n warned

@@ -40,7 +40,7 @@ final class SlurmSite implements AutoCloseable {
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         // Jobs have a /tmp of their own, which hides a checkout that lies there.
         shell = new UserShell(layout, UserShell.publicClassPath(root));
-        shell.installThinClient();
+
         commands = Files.createDirectories(root.resolve("slurm"));
         for (String command : COMMANDS.split(" ", -1)) {
             UserShell.script(commands.resolve(command), "exec ssctl slurm " + command + " \"$@\"");
