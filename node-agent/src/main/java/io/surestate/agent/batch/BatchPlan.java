@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,6 +70,9 @@ final class BatchPlan {
         Stream.of("ssctl", "signal", "limits", "stream", "component")
                 .filter(settings::containsKey)
                 .forEach(key -> fields.add(key + " " + settings.get(key)));
+        // Every srun needs ssctl, and the installation of the agent has one.
+        Optional.ofNullable(System.getenv("SURESTATE_HOME"))
+                .ifPresent(home -> fields.add("ssctl " + home + "/bin/ssctl"));
         Stream.of(settings.getOrDefault("unset", "").split(",", -1)).forEach(name -> fields.add("unset " + name));
         if (task.getAllocation().getTask().getIndex() == 0
                 && settings.getOrDefault("component", "0").equals("0")) {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  * A process of a task. Its methods read {@code /proc}; for a process that is gone or hangs they return nothing. */
 record Member(ProcessId id, ProcessStat stat, ProcessTable table) {
     /** A word of the command line of ssctl, of Slurm's commands, or of the programs that run a batch job and its steps. */
-    private static final Pattern OWN_WORD =
-            Pattern.compile("(?s)io\\.surestate\\.cli\\..*|.*/(bin/ssctl|ssctl-client\\.pl"
+    private static final Pattern OWN_WORD = Pattern.compile(
+            "(?s)io\\.surestate\\.cli\\..*|.*/(bin/ssctl|ssctl-(client|srun)\\.pl|\\.surestate-batch/start-[0-9]+"
                     + "|slurm/(sacct|sacctmgr|salloc|sbatch|scancel|scontrol|sdiag|seff|sinfo|squeue|sreport|srun|sshare|sstat)"
                     + "|surestate-(batch|step|step-control|container|interactive|forward))");
 
@@ -59,7 +59,7 @@ record Member(ProcessId id, ProcessStat stat, ProcessTable table) {
     /** Whether it is one of Surestate's programs. The {@code cat} that writes a task's output file leads a session. */
     boolean isSurestate() {
         String program = executable();
-        int words = program.equals("java") ? Integer.MAX_VALUE : program.matches("perl.*|(ba|da)?sh|env") ? 5 : 0;
+        int words = program.equals("java") ? Integer.MAX_VALUE : program.matches("perl.*|(ba|da)?sh|env|flock") ? 5 : 0;
         return (stat.name().equals("cat") && stat.session() == pid())
                 || words("cmdline").stream().limit(words).anyMatch(OWN_WORD.asMatchPredicate());
     }

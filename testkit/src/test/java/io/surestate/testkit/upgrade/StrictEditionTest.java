@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.UserShell;
 import io.surestate.testkit.compat.CommandOutput;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,9 +40,10 @@ class StrictEditionTest {
                 #SBATCH --mem=256M -o %x.out
                 echo started
                 until [ -e upgraded ]; do sleep 0.1; done
-                srun sh -c 'kill -SEGV $$'
+                SSCTL=$(cat ssctl-path) srun sh -c 'kill -SEGV $$'
                 echo ended
                 """);
+        new UserShell(layout).run("command -v ssctl >'" + directory + "/ssctl-path'");
         try (ProcessCluster cluster = ProcessCluster.start(layout, released.classPath());
                 Api api = Api.of(layout)) {
             cluster.useClassPath(AGENT, released.classPath());
@@ -56,11 +58,16 @@ class StrictEditionTest {
             cluster.useOwnClassPath("s1");
             cluster.restartServer(0);
             cluster.stopAgent(AGENT);
-            Path modules = cluster.agentDirectory(AGENT).resolve("lib/step");
-            Path before = Files.readSymbolicLink(modules);
+            String before = api.node(AGENT).getNode().getStatus().getIncarnation();
             cluster.useOwnClassPath(AGENT);
             cluster.restartAgent(AGENT);
-            await().atMost(SOON).until(() -> !Files.readSymbolicLink(modules).equals(before));
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> !api.node(AGENT)
+                            .getNode()
+                            .getStatus()
+                            .getIncarnation()
+                            .equals(before));
             Files.createFile(directory.resolve("upgraded"));
             assertEdition("running", own);
             assertEdition("waiting", own);

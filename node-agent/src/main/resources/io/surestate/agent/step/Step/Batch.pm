@@ -54,7 +54,7 @@ sub prepare_environment {
     decode_variables() if $plan->{decode};
     number_gpus();
     # These are resolved now, because the script may load modules that change PATH and JAVA_HOME.
-    $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), $plan->{ssctl}[0] // ()) // 'ssctl';
+    $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), @{ $plan->{ssctl} // [] }) // 'ssctl';
     $ENV{SURESTATE_JAVA} = executable($ENV{JAVA_HOME} ? "$ENV{JAVA_HOME}/bin/java" : (), on_path('java')) // '';
     @ENV{qw(SLURM_JOB_UID SLURM_JOB_GID SLURM_JOB_USER)} = ($<, $( + 0, $ENV{USER} // $<);
     $ENV{PATH} = "$scripts/slurm:$ENV{PATH}";
