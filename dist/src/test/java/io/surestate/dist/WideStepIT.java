@@ -17,7 +17,8 @@ class WideStepIT {
         assumeTrue(shell.run("unshare --net true", 60).exit() == 0, "only root can make the namespaces");
         assumeTrue(shell.run("test -d bench/target/classes", 60).exit() == 0, "the module bench is not built");
 
-        Shell.Result result = shell.run("SURESTATE_DISTRIBUTION=$PWD/dist/target/surestate bench/wide-step 20", 900);
+        Shell.Result result =
+                shell.run("env SURESTATE_DISTRIBUTION=$PWD/dist/target/surestate bench/wide-step 20", 900);
 
         assertThat(result.exit()).as(result.output()).isZero();
         assertThat(result.output()).contains("| Lines checked | 33600 |");
