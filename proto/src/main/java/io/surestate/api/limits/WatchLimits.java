@@ -19,6 +19,9 @@ public interface WatchLimits {
     /** Interval of progress notifications on an idle watch. */
     long WATCH_MARK_MILLIS = 5_000;
 
+    /** A server sends watchers nothing unless it knows that it has all that was committed this long ago. */
+    long WATCH_LAG_MILLIS_MAX = 5_000;
+
     /** Delay of the progress notification after revisions without matching events. */
     long WATCH_PROGRESS_MILLIS = 1_000;
 

@@ -88,6 +88,13 @@ public final class TestHosts implements AutoCloseable {
             }
         }
 
+        /** Lets only the packets of {@link #HERE} in. Needs nftables. */
+        public void cutOffFromOtherHosts() {
+            nft("add table inet faults");
+            nft("add chain inet faults drops { type filter hook input priority 0 ; }");
+            nft("add rule inet faults drops iifname eth0 ip saddr != " + HERE + " drop");
+        }
+
         public void unblock() {
             nft("flush ruleset");
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +143,30 @@ class HalfDeadLeaderTest {
 
         assertClusterServes();
         assertThat(takeovers()).as("terms of the old leader").isEqualTo(takeoversBefore);
+    }
+
+    @Test
+    void watchesLeaveAServerThatIsCutOffFromTheOthers() {
+        Endpoint cut = cluster.layout().endpoint(leader);
+        Executor thread = work -> new Thread(work).start();
+        try (Api ofAll = Api.of(cluster.layout());
+                Api ofOne = new Api(List.of(cut))) {
+            ofAll.client().endpoints().hint(cut.toString());
+            try (ClusterView moves = ClusterView.open(ofAll.client(), WatchFilter.getDefaultInstance(), thread);
+                    ClusterView stays = ClusterView.open(ofOne.client(), WatchFilter.getDefaultInstance(), thread)) {
+                await().atMost(SOON)
+                        .until(() -> moves.staleness().connected()
+                                && stays.staleness().connected());
+
+                leaderHost().cutOffFromOtherHosts();
+
+                await().atMost(SOON).until(() -> !stays.staleness().connected());
+                long revision = api.submit(Api.shellJob("unseen", 1, "true")).getRevision();
+                await().atMost(SOON).until(() -> moves.staleness().revision() >= revision);
+                leaderHost().unblock();
+                await().atMost(SOON).until(() -> stays.staleness().revision() >= revision);
+            }
+        }
     }
 
     @Test

@@ -1,41 +1,63 @@
 package io.surestate.server.subsystem.watch;
 
+import io.surestate.api.limits.WatchLimits;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Detects that this server applies nothing although the cluster has committed more, as with a hung disk or a blocked Raft
- * port. Its watches would look idle. Without a quorum nothing is committed, so nothing is detected. One thread polls.
+ * Bounds how far the feed of this server is behind the cluster. A server that is cut off from the quorum, or applies
+ * nothing, cannot tell that from an idle cluster by itself, so it makes a linearizable read every second while it has
+ * watchers. Thread-safe.
  */
-public final class ReplicaLag {
-    static final int STALLED_POLLS = 5;
+final class ReplicaLag {
+    /** Polls are counted instead of seconds, so that a server which was paused tries again before it gives up. */
+    static final int UNCONFIRMED_POLLS_MAX = 6;
 
-    private final LongSupplier applied;
-    private final Supplier<Stream<CompletableFuture<Long>>> readIndexes;
-    private final AtomicLong committed = new AtomicLong();
-    private long appliedBefore = -1;
-    private int pollsBehind;
+    private static final long LAG_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(WatchLimits.WATCH_LAG_MILLIS_MAX);
 
-    /** @param readIndexes asks every other server, since a stalled one may not know which of them leads */
-    public ReplicaLag(LongSupplier applied, Supplier<Stream<CompletableFuture<Long>>> readIndexes) {
-        this.applied = applied;
-        this.readIndexes = readIndexes;
+    private final Supplier<CompletableFuture<Long>> linearizableRead;
+    private final LongSupplier newestInFeed;
+    private final LongSupplier monotonicNanos;
+    private final AtomicLong polls = new AtomicLong();
+    private final AtomicReference<Confirmation> newest;
+
+    /** Everything that the cluster had committed at that time and poll is in the revision. */
+    private record Confirmation(long nanos, long poll, long revision) {}
+
+    /** @param linearizableRead completes with the revision of its view */
+    ReplicaLag(
+            Supplier<CompletableFuture<Long>> linearizableRead,
+            LongSupplier newestInFeed,
+            LongSupplier monotonicNanos) {
+        this.linearizableRead = linearizableRead;
+        this.newestInFeed = newestInFeed;
+        this.monotonicNanos = monotonicNanos;
+        newest = new AtomicReference<>(new Confirmation(monotonicNanos.getAsLong() - LAG_NANOS_MAX, 0, 0));
     }
 
-    /** To be called once a second. Returns whether this server is stalled. */
+    /** Returns whether watchers may get messages. A view is published a moment before the feed has its changes. */
+    boolean isWithinLimit() {
+        Confirmation last = Objects.requireNonNull(newest.get());
+        return monotonicNanos.getAsLong() - last.nanos() < LAG_NANOS_MAX && newestInFeed.getAsLong() >= last.revision();
+    }
+
+    /** Counts a second with watchers, and returns whether they should go to another server. */
     boolean poll() {
-        long now = applied.getAsLong();
-        boolean idle = now == appliedBefore;
-        appliedBefore = now;
-        pollsBehind = idle && committed.get() > now ? pollsBehind + 1 : 0;
-        if (idle && pollsBehind == 0) {
-            readIndexes
-                    .get()
-                    .forEach(answer -> answer.thenAccept(index -> committed.accumulateAndGet(index, Math::max)));
-        }
-        return pollsBehind >= STALLED_POLLS;
+        return polls.incrementAndGet() - Objects.requireNonNull(newest.get()).poll() >= UNCONFIRMED_POLLS_MAX;
+    }
+
+    /** Makes a linearizable read, and fails as that does. It proves nothing about the time after its start. */
+    CompletableFuture<Void> confirm() {
+        long nanos = monotonicNanos.getAsLong();
+        long poll = polls.get();
+        return linearizableRead
+                .get()
+                .thenAccept(revision -> newest.updateAndGet(
+                        before -> nanos - before.nanos() >= 0 ? new Confirmation(nanos, poll, revision) : before));
     }
 }

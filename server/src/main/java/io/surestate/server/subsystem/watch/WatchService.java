@@ -18,6 +18,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.share.SharedCounter;
 import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.resource.ResourceKind;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -30,8 +31,12 @@ import java.util.function.LongSupplier;
  * The Watch gRPC service; any server streams the changes it has applied. Thread-safe. The apply thread only signals;
  * watchers run on the executor.
  */
-public final class WatchService extends WatchGrpc.WatchImplBase {
+final class WatchService extends WatchGrpc.WatchImplBase {
+    /** One task gives so many watchers their turns, since a switch of threads costs more than a usual turn. */
+    private static final int WATCHERS_PER_TASK = 128;
+
     private final WatchOpening opening;
+    private final ReplicaLag lag;
     private final Executor executor;
     private final LongSupplier monotonicNanos;
     private final SharedCounter open = new SharedCounter(SharedLimit.above(WatchLimits.WATCHERS_MAX));
@@ -39,35 +44,52 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final AtomicBoolean waking = new AtomicBoolean();
 
     /** The executor runs the watchers' turns, never the apply thread. */
-    public WatchService(WatchFeed feed, WatchOpening opening, Executor executor, LongSupplier monotonicNanos) {
+    WatchService(WatchFeed feed, WatchOpening opening, ReplicaLag lag, Executor executor, LongSupplier monotonicNanos) {
         this.opening = opening;
+        this.lag = lag;
         this.executor = executor;
         this.monotonicNanos = monotonicNanos;
-        feed.subscribe(this::poll);
+        feed.subscribe(this::wakeAll);
     }
 
-    /** Gives every watcher a turn soon: something was applied, or time passed. Returns at once; to be called about once a second. */
-    public void poll() {
-        if (!running.isEmpty() && waking.compareAndSet(false, true)) {
-            try {
-                executor.execute(() -> {
-                    waking.set(false);
-                    running.forEach(WatchStream::wake);
-                });
-            } catch (RejectedExecutionException full) {
-                // The next poll finds them where they are.
-                waking.set(false);
-            }
+    /** Sends progress marks, or ends the watches of a server that is blind. It must be called once a second. */
+    void poll() {
+        if (running.isEmpty()) {
+            return;
         }
-    }
-
-    /** Sends the watchers of a stalled server to another. To be called once a second. */
-    public void endIfStalled(ReplicaLag lag) {
-        if (!running.isEmpty() && lag.poll()) {
+        if (lag.poll()) {
             Refused why = Refused.of(
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "watch: this server has stopped following the cluster (expected: to resume on another server)");
             running.forEach(stream -> stream.endSoon(why));
+        } else {
+            lag.confirm().thenRun(this::wakeAll);
+        }
+    }
+
+    private void wakeAll() {
+        if (!running.isEmpty() && waking.compareAndSet(false, true)) {
+            execute(() -> {
+                waking.set(false);
+                giveTurns(List.copyOf(running));
+            });
+        }
+    }
+
+    private void giveTurns(List<WatchStream> streams) {
+        int own = Math.min(streams.size(), WATCHERS_PER_TASK);
+        if (own < streams.size()) {
+            execute(() -> giveTurns(streams.subList(own, streams.size())));
+        }
+        streams.subList(0, own).forEach(WatchStream::takeTurn);
+    }
+
+    private void execute(Runnable turns) {
+        try {
+            executor.execute(turns);
+        } catch (RejectedExecutionException full) {
+            // The next poll finds the watchers where they are.
+            waking.set(false);
         }
     }
 
@@ -82,6 +104,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         }
         WatchStream stream = new WatchStream(
                 (ServerCallStreamObserver<WatchResponse>) caller,
+                lag,
                 executor,
                 monotonicNanos,
                 ended -> forget(ended, principal));
@@ -97,7 +120,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 }
             }
             opening.watcher(request, Authorizer.queueFilter(request.getFilter().getTenant()), resources)
-                    .copy()
+                    .thenCompose(watcher -> lag.confirm().thenApply(confirmed -> watcher))
                     .orTimeout(RequestDeadline.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((watcher, failure) -> {
                         if (failure == null) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** A watcher on its gRPC stream. Woken by any thread; its turns follow one another on the executor. */
 final class WatchStream implements WatchSink {
     private final ServerCallStreamObserver<WatchResponse> out;
+    private final ReplicaLag lag;
     private final Executor executor;
     private final LongSupplier monotonicNanos;
     private final Consumer<WatchStream> onOver;
@@ -29,10 +30,12 @@ final class WatchStream implements WatchSink {
     /** {@code onOver} is called once, however the stream ends. */
     WatchStream(
             ServerCallStreamObserver<WatchResponse> out,
+            ReplicaLag lag,
             Executor executor,
             LongSupplier monotonicNanos,
             Consumer<WatchStream> onOver) {
         this.out = out;
+        this.lag = lag;
         this.executor = executor;
         this.monotonicNanos = monotonicNanos;
         this.onOver = onOver;
@@ -61,8 +64,15 @@ final class WatchStream implements WatchSink {
         wake();
     }
 
+    /** Takes a turn on this thread, which must be one of the executor's, unless another is taking one. */
+    void takeTurn() {
+        if (wakes.getAndIncrement() == 0) {
+            run();
+        }
+    }
+
     /** Asks for a turn. */
-    void wake() {
+    private void wake() {
         if (wakes.getAndIncrement() == 0) {
             hand();
         }
@@ -97,7 +107,7 @@ final class WatchStream implements WatchSink {
             return false;
         }
         try {
-            return driven.turn(this, monotonicNanos.getAsLong()) == Watcher.Turn.AGAIN;
+            return lag.isWithinLimit() && driven.turn(this, monotonicNanos.getAsLong()) == Watcher.Turn.AGAIN;
         } catch (RuntimeException defect) {
             refuse(Replies.toGrpc(defect, Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "watch: ended by the server")));
             return false;

@@ -2,13 +2,12 @@ package io.surestate.server.subsystem.watch;
 
 import io.grpc.BindableService;
 import io.surestate.api.v1.WatchGrpc;
-import io.surestate.server.replication.peer.GrpcPeers;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.StateView;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 
 /** Streams of changes. */
 public final class WatchSubsystem implements Subsystem {
@@ -21,7 +20,11 @@ public final class WatchSubsystem implements Subsystem {
         this.server = server;
         WatchOpening opening = new WatchOpening(
                 feed, server.api().reads(), server.controllers().views());
-        service = new WatchService(feed, opening, server.threads().requests(), System::nanoTime);
+        ReplicaLag lag = new ReplicaLag(
+                () -> server.api().reads().linearizable().thenApply(StateView::revision),
+                () -> feed.newest().revision(),
+                System::nanoTime);
+        service = new WatchService(feed, opening, lag, server.threads().requests(), System::nanoTime);
     }
 
     @Override
@@ -47,15 +50,17 @@ public final class WatchSubsystem implements Subsystem {
 
     @Override
     public void start() {
-        server.threads().repeat(service::poll, POLL_MILLIS);
-        ReplicaLag lag =
-                new ReplicaLag(() -> server.controllers().views().newest().revision(), this::readIndexesOfOthers);
-        server.threads().repeat(() -> service.endIfStalled(lag), POLL_MILLIS);
+        // A long pass of the scheduler on the leader loop must not hold watches up.
+        server.threads()
+                .timers("surestate-watch", 1)
+                .scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private Stream<CompletableFuture<Long>> readIndexesOfOthers() {
-        return server.log().voters().stream()
-                .filter(voter -> !voter.id().equals(server.serverId()))
-                .map(voter -> new GrpcPeers(server.channels()).readIndex(voter.id()));
+    private void poll() {
+        try {
+            service.poll();
+        } catch (RuntimeException defect) {
+            server.threads().fault(defect);
+        }
     }
 }

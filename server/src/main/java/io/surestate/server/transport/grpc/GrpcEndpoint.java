@@ -37,6 +37,7 @@ public final class GrpcEndpoint {
                 .maxInboundMetadataSize(2 * OidcVerifier.TOKEN_CHARS_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
                 .intercept(LeaderCalls.recogniseForwarded());
         tls.ifPresent(builder::sslContext);
         services.forEach(service -> builder.addService(ServerInterceptors.intercept(

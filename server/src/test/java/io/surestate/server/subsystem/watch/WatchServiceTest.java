@@ -26,6 +26,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.statemachine.AppliedEntry;
+import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.Change;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,6 +38,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,14 +56,19 @@ class WatchServiceTest {
     private final WatchFeed feed = new WatchFeed(WINDOW, 100_000, 1 << 20);
     private final ExecutorService turns = Executors.newSingleThreadExecutor();
     private final Server server;
+    private final WatchService service;
     private final ManagedChannel channel;
     private long revision = views.newest().revision();
 
     WatchServiceTest() throws IOException {
-        WatchOpening opening =
-                new WatchOpening(feed, new Reads(views, lone.core().readIndex()), views);
+        Reads reads = new Reads(views, lone.core().readIndex());
+        ReplicaLag lag = new ReplicaLag(
+                () -> reads.linearizable().thenApply(StateView::revision),
+                () -> feed.newest().revision(),
+                () -> 0);
+        service = new WatchService(feed, new WatchOpening(feed, reads, views), lag, turns, System::nanoTime);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new WatchService(feed, opening, turns, System::nanoTime))
+                .addService(service)
                 .intercept(Callers.anonymous())
                 .build()
                 .start();
@@ -169,5 +177,36 @@ class WatchServiceTest {
         Reader reader = new Reader();
         watch(reader, WatchRequest.newBuilder().setResumeToken("nonsense").build());
         assertThat(reader.end.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
+    }
+
+    @Test
+    void aServerWithoutAQuorumEndsItsWatchesAndResumesNone() throws Exception {
+        Reader reader = new Reader();
+        watch(reader, WatchRequest.getDefaultInstance()).request(10);
+        String token = reader.take().getResumeToken();
+
+        lone.log().confirmReads(false);
+        IntStream.range(0, ReplicaLag.UNCONFIRMED_POLLS_MAX).forEach(second -> service.poll());
+        Reader resuming = new Reader();
+        watch(resuming, WatchRequest.newBuilder().setResumeToken(token).build());
+
+        assertThat(reader.end.get().getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
+        assertThat(resuming.end.get().getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
+        assertThat(resuming.got).isEmpty();
+    }
+
+    @Test
+    void moreWatchersThanOneTaskServesAllGetAChange() throws Exception {
+        List<Reader> readers = Stream.generate(Reader::new).limit(300).toList();
+        for (Reader reader : readers) {
+            watch(reader, WatchRequest.getDefaultInstance()).request(10);
+            reader.take();
+        }
+
+        apply(1);
+
+        for (Reader reader : readers) {
+            assertThat(reader.take().getRevision()).isEqualTo(revision);
+        }
     }
 }
