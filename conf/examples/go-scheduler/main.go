@@ -69,7 +69,10 @@ func (s *scheduler) watch() error {
 	s.nodes, s.jobs, s.allocations = map[string]*api.Node{}, map[string]*api.Job{}, map[string]*api.Allocation{}
 	s.notBefore = map[string]time.Time{}
 	for {
+		// A server that follows the cluster sends a message every five seconds.
+		silence := time.AfterFunc(15*time.Second, cancel)
 		message, err := stream.Recv()
+		silence.Stop()
 		if err != nil {
 			return err
 		}

@@ -1,12 +1,15 @@
 """What a round of the Python library sees and decides, without a cluster. RoundTest does the same in Java."""
 
+import threading
 import unittest
 import warnings
 
 from surestate.scheduler import message
 from surestate.scheduler._cache import Cache
 from surestate.scheduler._health import Health
+from surestate.scheduler._proto import grpc
 from surestate.scheduler._round import run_round
+from surestate.scheduler._silence import until_silent
 
 
 def gpus(*ordinals):
@@ -286,6 +289,24 @@ class Rounds(unittest.TestCase):
         self.assertEqual((health.is_healthy(160), health.stalled_jobs(160), health.stalled_jobs(161)), (False, ["a"], ()))
         health.end(False, 170)
         self.assertTrue(health.is_healthy(170))
+
+
+class SilentCall:
+    def __init__(self):
+        self.cancelled = threading.Event()
+        self.cancel = self.cancelled.set
+
+    def __iter__(self):
+        yield "first"
+        self.cancelled.wait()
+        raise grpc.RpcError
+
+
+class Watches(unittest.TestCase):
+    def test_a_watch_that_falls_silent_is_cancelled(self):
+        responses = until_silent(SilentCall(), 0.05)
+        self.assertEqual(next(responses), "first")
+        self.assertRaisesRegex(TimeoutError, "silent", next, responses)
 
 
 unittest.main()

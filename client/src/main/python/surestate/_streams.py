@@ -9,6 +9,9 @@ from ._errors import SurestateError
 from ._transport import Retries, Transport
 from ._types import Changes, Json
 
+# A server that is frozen or powered off looks like a quiet task, so the stream is opened again after so long.
+_OUTPUT_SILENCE_SECONDS = 60.0
+
 
 def watch(transport: Transport, query: Json) -> Iterator[Changes]:
     retries = Retries(transport)
@@ -44,7 +47,7 @@ def output(transport: Transport, path: str, query: Json) -> Iterator[str]:
     offset = 0
     while True:
         try:
-            with transport.open("GET", path, {**query, "offset": offset}, silence=None) as response:
+            with transport.open("GET", path, {**query, "offset": offset}, silence=_OUTPUT_SILENCE_SECONDS) as response:
                 retries.reset()
                 offset = int(response.getheader("Surestate-Offset", offset))
                 while chunk := response.read1(1 << 16):

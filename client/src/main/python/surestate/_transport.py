@@ -47,7 +47,7 @@ class Transport:
         query: Mapping[str, object],
         body: Mapping[str, object] | None = None,
         request_id: str = "",
-        silence: float | None = _SILENCE_SECONDS,
+        silence: float = _SILENCE_SECONDS,
     ) -> Iterator[HTTPResponse]:
         """One attempt. Failures, also while the response is read, become SurestateError."""
         refuse_in_simulation()

@@ -18,6 +18,7 @@ from .._errors import SurestateError
 from .._transport import _NO_VERDICT
 from ._proto import Message, check_request, grpc, message
 from ._server import Metadata, Server
+from ._silence import until_silent
 from ._stream import FIELDS, REQUEST_BYTES_MAX, CommandStream
 
 _ATTEMPT_SECONDS = 6.0
@@ -114,8 +115,10 @@ class Connection:
             call = server.start("unary_stream", "Watch/WatchChanges", request, self._metadata())
             self._watches.add(call)
         try:
-            yield from call
+            yield from until_silent(call)
             error = server.unavailable("the watch has ended")
+        except TimeoutError as silence:
+            error = server.unavailable(str(silence))
         except grpc.RpcError as failure:
             error = server.error(failure)
         finally:
