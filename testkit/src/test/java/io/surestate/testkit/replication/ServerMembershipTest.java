@@ -210,4 +210,23 @@ class ServerMembershipTest {
             write(api, "licenses/three", 5);
         }
     }
+
+    /** The leader takes the frozen server for healthy, and its log has the new voters before they are committed. */
+    @Test
+    @Tag("replication")
+    void aRemovalWithoutAQuorumIsNotReportedAsDone() {
+        ClusterLayout layout = ClusterLayout.of(directory, 3)
+                .with(new ClusterLayout.Timing(
+                        Duration.ofMinutes(1), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(5)));
+        try (ProcessCluster cluster = ProcessCluster.start(layout);
+                Api api = Api.of(layout)) {
+            awaitLeader(api);
+            int leader = Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
+            String leaving = "s" + ((leader + 2) % 3 + 1);
+            cluster.freezeServer((leader + 1) % 3);
+
+            assertThat(ssctl(List.of(leader), layout, "--timeout=6s", "server", "remove", leaving))
+                    .doesNotEndWith("exit 0");
+        }
+    }
 }

@@ -18,4 +18,7 @@ public interface Membership {
 
     /** Transfers leadership to the most up-to-date voter; completes with its id. */
     CompletableFuture<String> transferLeadership();
+
+    /** Returns whether the newest configuration is committed and final. Until then, another leader may undo it. */
+    boolean isCommitted();
 }

@@ -28,6 +28,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JavaUtils;
 
@@ -142,6 +143,18 @@ final class RatisMembers implements Membership {
                 now.stream()
                         .filter(peer -> !peer.getId().toString().equals(serverId))
                         .toList());
+    }
+
+    @Override
+    public boolean isCommitted() {
+        try {
+            RaftServer.Division division = server.getDivision(groupId);
+            RaftConfiguration newest = division.getRaftConf();
+            return newest.getPreviousPeers().isEmpty()
+                    && newest.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
+        } catch (IOException notThereYet) {
+            return false;
+        }
     }
 
     private CompletableFuture<Void> change(List<RaftPeer> from, List<RaftPeer> to) {

@@ -103,9 +103,19 @@ public final class MembershipChanges {
                 if (!isVoter) {
                     throw notAVoter(address, candidate.getRole());
                 }
-                yield CompletableFuture.completedFuture(candidate);
+                yield confirmed(candidate);
             }
         };
+    }
+
+    /** Reports a change as done only if no leader can undo it, since the operator may next empty a disk. */
+    private <T> CompletableFuture<T> confirmed(T answer) {
+        if (!membership.isCommitted()) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "servers: a change is not committed yet (expected: a quorum of the old and of the new voters)");
+        }
+        return log.readIndex().thenApply(leads -> answer);
     }
 
     /** A server added by a leader that failed just then may be ahead of this one; it will catch up soon. */
@@ -174,7 +184,7 @@ public final class MembershipChanges {
                 .filter(id -> !id.equals(removedId))
                 .toList();
         if (staying.size() == log.voters().size()) {
-            return CompletableFuture.completedFuture(voting(staying));
+            return confirmed(voting(staying));
         }
         Set<String> reachable = log.reachable();
         List<String> healthy = staying.stream().filter(reachable::contains).toList();
