@@ -1,7 +1,6 @@
 package io.surestate.manifest.dialect;
 
 import com.fasterxml.jackson.core.JsonToken;
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
@@ -15,7 +14,6 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +34,6 @@ public final class ManifestReader {
     private static final Map<String, AutoSize> LEARNED =
             Map.of("memory", AutoSize.AUTO_SIZE_MEMORY, "cpu", AutoSize.AUTO_SIZE_CPU);
 
-    private final Map<Descriptor, MessageSchema> shapes = new HashMap<>();
     private boolean readsOutput;
 
     /** Reads one job in the full or the short form; output-only keys and what {@code job get} adds are skipped. */
@@ -153,7 +150,7 @@ public final class ManifestReader {
         if (tokens.token() != JsonToken.START_OBJECT) {
             throw wrong(tokens, path.isEmpty() ? "manifest" : path, "keys and values");
         }
-        MessageSchema shape = shapes.computeIfAbsent(into.getDescriptorForType(), MessageSchema::of);
+        MessageSchema shape = MessageSchema.of(into.getDescriptorForType());
         // Whether an inlined message is there cannot be written, so it always is.
         shape.entries().values().forEach(entry -> descend(into, entry));
         Set<String> seen = new HashSet<>();

@@ -1,21 +1,17 @@
 package io.surestate.manifest.dialect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Writes API messages in the manifest dialect, to any generator. Zero and empty values are left out unless the field's options keep
- * them. What it writes of a job's own fields, {@link ManifestReader} reads back to the same message. Not thread-safe.
+ * them. What it writes of a job's own fields, {@link ManifestReader} reads back to the same message. Thread-safe.
  */
 public final class ManifestWriter {
-    private final Map<Descriptor, MessageSchema> shapes = new HashMap<>();
 
     /** Writes a message as one object. */
     public void write(Message message, JsonGenerator out) throws IOException {
@@ -26,7 +22,7 @@ public final class ManifestWriter {
 
     /** The keys and values of a message, into an object that the caller began. */
     public void fields(Message message, JsonGenerator out) throws IOException {
-        MessageSchema shape = shapes.computeIfAbsent(message.getDescriptorForType(), MessageSchema::of);
+        MessageSchema shape = MessageSchema.of(message.getDescriptorForType());
         for (MessageSchema.Entry entry : shape.entries().values()) {
             Message holder = message;
             for (FieldDescriptor parent : entry.parents()) {
@@ -38,8 +34,11 @@ public final class ManifestWriter {
 
     private void entry(Message holder, MessageSchema.Entry entry, JsonGenerator out) throws IOException {
         FieldDescriptor field = entry.field();
+        if (field.hasPresence() && !holder.hasField(field)) {
+            return;
+        }
         Object value = holder.getField(field);
-        if (!isWritten(holder, entry, value)) {
+        if (!isWritten(entry, value)) {
             return;
         }
         out.writeFieldName(entry.key());
@@ -56,15 +55,12 @@ public final class ManifestWriter {
         }
     }
 
-    private static boolean isWritten(Message holder, MessageSchema.Entry entry, Object value) {
+    private static boolean isWritten(MessageSchema.Entry entry, Object value) {
         FieldDescriptor field = entry.field();
         if (field.isRepeated()) {
             return entry.options().getAlways() || !((List<?>) value).isEmpty();
         }
-        if (field.hasPresence()) {
-            return holder.hasField(field);
-        }
-        return entry.options().getAlways() || !value.equals(field.getDefaultValue());
+        return field.hasPresence() || entry.options().getAlways() || !value.equals(field.getDefaultValue());
     }
 
     private void value(Object value, MessageSchema.Entry entry, JsonGenerator out) throws IOException {

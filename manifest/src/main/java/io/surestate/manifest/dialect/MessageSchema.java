@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Maps a message type to its manifest keys, in output order. Immutable.
@@ -17,6 +18,8 @@ import java.util.Optional;
  * @param entries by lowerCamelCase key
  */
 record MessageSchema(Map<String, Entry> entries) {
+    private static final Map<Descriptor, MessageSchema> BY_TYPE = new ConcurrentHashMap<>();
+
     /**
      * One key of a manifest object.
      *
@@ -41,6 +44,10 @@ record MessageSchema(Map<String, Entry> entries) {
     }
 
     static MessageSchema of(Descriptor type) {
+        return BY_TYPE.computeIfAbsent(type, MessageSchema::create);
+    }
+
+    private static MessageSchema create(Descriptor type) {
         Map<String, Entry> entries = new LinkedHashMap<>();
         collect(type, List.of(), entries);
         return new MessageSchema(entries);

@@ -1,6 +1,7 @@
 package io.surestate.testkit.log;
 
 import io.surestate.log.v1.LogEntry;
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.LeaderConfirmation;
 import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.LogConsumer;
@@ -159,7 +160,7 @@ final class Member {
         }
         if (!leading) {
             return leaderId.filter(leader -> !leader.equals(id))
-                    .map(peers::readIndex)
+                    .map(leader -> peers.readIndex(leader, new FollowerTerm(id, term)))
                     .orElseGet(
                             () -> CompletableFuture.failedFuture(ProposalFailedException.notLeader(Optional.empty())));
         }

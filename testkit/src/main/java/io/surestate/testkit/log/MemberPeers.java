@@ -1,5 +1,6 @@
 package io.surestate.testkit.log;
 
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.Peers;
 import io.surestate.server.replication.log.ProposalFailedException;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ final class MemberPeers implements Peers {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(String serverId) {
+    public CompletableFuture<Long> readIndex(String serverId, FollowerTerm asking) {
         return ask(serverId, Member::readIndexAsLeader);
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.testkit.log;
 
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.Peers;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,7 +12,7 @@ final class AlonePeers implements Peers {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(String serverId) {
+    public CompletableFuture<Long> readIndex(String serverId, FollowerTerm asking) {
         throw new IllegalStateException(serverId);
     }
 }

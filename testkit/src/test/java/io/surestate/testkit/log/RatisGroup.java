@@ -1,6 +1,7 @@
 package io.surestate.testkit.log;
 
 import io.surestate.cli.local.FreePorts;
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.Peers;
 import io.surestate.server.replication.log.ProposalFailedException;
 import io.surestate.server.replication.log.ReplicatedLog;
@@ -99,8 +100,12 @@ final class RatisGroup implements LogGroup {
         }
 
         @Override
-        public CompletableFuture<Long> readIndex(String serverId) {
-            return ask(serverId, ReplicatedLog::readIndex);
+        public CompletableFuture<Long> readIndex(String serverId, FollowerTerm asking) {
+            return ask(
+                    serverId,
+                    log -> log.readIndexFor(asking)
+                            .map(CompletableFuture::completedFuture)
+                            .orElseGet(log::readIndex));
         }
 
         private CompletableFuture<Long> ask(String id, Function<ReplicatedLog, CompletableFuture<Long>> question) {

@@ -15,8 +15,7 @@ public final class LeaderConfirmation {
     /** Completes once a majority of {@code others} plus the asking server is of this term; fails once that cannot be any more. */
     public static CompletableFuture<Void> ask(long term, List<String> others, Peers peers) {
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
-        int members = others.size() + 1;
-        int votesNeeded = members / 2;
+        int votesNeeded = votesNeeded(others);
         if (votesNeeded == 0) {
             confirmed.complete(null);
             return confirmed;
@@ -36,5 +35,14 @@ public final class LeaderConfirmation {
             });
         }
         return confirmed;
+    }
+
+    /** Returns whether a follower's request has all that {@link #ask} would find out, as it does with up to three voters. */
+    public static boolean isConfirmedBy(FollowerTerm asking, long term, List<String> others) {
+        return asking.term() == term && others.contains(asking.serverId()) && votesNeeded(others) == 1;
+    }
+
+    private static int votesNeeded(List<String> others) {
+        return (others.size() + 1) / 2;
     }
 }

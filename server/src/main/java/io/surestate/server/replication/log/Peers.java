@@ -8,5 +8,5 @@ public interface Peers {
     CompletableFuture<Long> term(String serverId);
 
     /** A read index that the server, as leader, confirms with a majority after this call began. */
-    CompletableFuture<Long> readIndex(String serverId);
+    CompletableFuture<Long> readIndex(String serverId, FollowerTerm asking);
 }

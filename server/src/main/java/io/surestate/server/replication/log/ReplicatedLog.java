@@ -24,6 +24,11 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletableFuture<Long> readIndex();
 
+    /** Returns a read index for that follower's read alone, if this server leads and the two are a majority of one term. */
+    default Optional<Long> readIndexFor(FollowerTerm asking) {
+        return Optional.empty();
+    }
+
     Leadership leadership();
 
     /** This server's term at this very moment; {@link #leadership()} may be a moment older. */

@@ -7,6 +7,7 @@ import io.surestate.api.v1.GetReadIndexResponse;
 import io.surestate.api.v1.GetTermRequest;
 import io.surestate.api.v1.GetTermResponse;
 import io.surestate.api.v1.PeersGrpc;
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.Peers;
 import io.surestate.server.replication.log.ProposalFailedException;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +33,14 @@ public final class GrpcPeers implements Peers {
     }
 
     @Override
-    public CompletableFuture<Long> readIndex(String serverId) {
-        return ask(serverId, PeersGrpc.getGetReadIndexMethod(), GetReadIndexRequest.getDefaultInstance())
+    public CompletableFuture<Long> readIndex(String serverId, FollowerTerm asking) {
+        return ask(
+                        serverId,
+                        PeersGrpc.getGetReadIndexMethod(),
+                        GetReadIndexRequest.newBuilder()
+                                .setServerId(asking.serverId())
+                                .setTerm(asking.term())
+                                .build())
                 .thenApply(GetReadIndexResponse::getIndex);
     }
 

@@ -5,11 +5,17 @@ package io.surestate.server.replication.raft;
  *
  * @param unacknowledged whether entries were sent and not acknowledged yet
  * @param commitIndexBehind whether the follower has yet to hear of the newest commit
+ * @param lastGapMillis for how long the follower had nothing to append before it was sent its newest entries
  * @param heartbeatInMillis until the next periodic heartbeat
  */
-record AppenderPace(boolean unacknowledged, boolean commitIndexBehind, long sinceReplyMillis, long heartbeatInMillis) {
+record AppenderPace(
+        boolean unacknowledged,
+        boolean commitIndexBehind,
+        long sinceReplyMillis,
+        long lastGapMillis,
+        long heartbeatInMillis) {
     /** Under load the next entry comes sooner and carries the commit index. */
-    private static final long LINGER_MILLIS = 10;
+    private static final long LINGER_MILLIS = 3;
 
     /** How long to wait when there is no entry to send. Ratis 3.3.0 does not wait at all after a connection failed. */
     long idleMillis() {
@@ -18,7 +24,7 @@ record AppenderPace(boolean unacknowledged, boolean commitIndexBehind, long sinc
 
     /** Whether the next wait is so short that replies and commits need not end it. That is so under steady load. */
     boolean isLingering() {
-        return (unacknowledged || commitIndexBehind) && sinceReplyMillis < LINGER_MILLIS;
+        return (unacknowledged || commitIndexBehind) && sinceReplyMillis < lingerMillis();
     }
 
     /**
@@ -36,6 +42,11 @@ record AppenderPace(boolean unacknowledged, boolean commitIndexBehind, long sinc
 
     /** Behind unacknowledged entries a heartbeat names no previous entry, and the follower ignores its commit index. */
     private long announcementInMillis() {
-        return commitIndexBehind && !unacknowledged ? LINGER_MILLIS - sinceReplyMillis : Long.MAX_VALUE;
+        return commitIndexBehind && !unacknowledged ? lingerMillis() - sinceReplyMillis : Long.MAX_VALUE;
+    }
+
+    /** Another entry is expected only if the last one came soon too. */
+    private long lingerMillis() {
+        return lastGapMillis < LINGER_MILLIS ? LINGER_MILLIS : 0;
     }
 }

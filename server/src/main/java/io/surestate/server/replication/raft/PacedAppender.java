@@ -17,6 +17,7 @@ class PacedAppender extends GrpcLogAppender {
     /** Each commit index is announced once; if that message is lost, the next heartbeat repeats it. */
     private long announced = RaftLog.INVALID_LOG_INDEX;
 
+    private long lastGapMillis = Long.MAX_VALUE;
     private volatile boolean lingering;
 
     PacedAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -54,7 +55,9 @@ class PacedAppender extends GrpcLogAppender {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
         AppenderPace pace = pace();
-        if (!hasAppendEntries() && pace.isAnnouncementDue()) {
+        if (hasAppendEntries()) {
+            lastGapMillis = pace.unacknowledged() ? 0 : pace.sinceReplyMillis();
+        } else if (pace.isAnnouncementDue()) {
             announced = getRaftLog().getLastCommittedIndex();
             return super.newAppendEntriesRequest(callId, true);
         }
@@ -67,6 +70,7 @@ class PacedAppender extends GrpcLogAppender {
                 getRaftLog().getLastCommittedIndex()
                         > Math.max(announced, getFollower().getCommitIndex()),
                 getFollower().getLastRpcResponseTime().elapsedTimeMs(),
+                lastGapMillis,
                 getHeartbeatWaitTimeMs());
     }
 }

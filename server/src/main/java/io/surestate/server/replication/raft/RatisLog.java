@@ -5,6 +5,7 @@ import io.surestate.log.v1.LogEntry;
 import io.surestate.server.replication.disk.Directories;
 import io.surestate.server.replication.log.DamagedLogException;
 import io.surestate.server.replication.log.Elections;
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.LeaderConfirmation;
 import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.LogConsumer;
@@ -209,7 +210,21 @@ public final class RatisLog implements ReplicatedLog {
         RaftPeerId leader = info.getLeaderId();
         return leader == null || leader.equals(self)
                 ? CompletableFuture.failedFuture(ProposalFailedException.notLeader(Optional.empty()))
-                : peerCalls.readIndex(leader.toString());
+                : peerCalls.readIndex(leader.toString(), new FollowerTerm(settings.self(), info.getCurrentTerm()));
+    }
+
+    @Override
+    public Optional<Long> readIndexFor(FollowerTerm asking) {
+        try {
+            RaftServer.Division division = server.getDivision(groupId);
+            long term = division.getInfo().getCurrentTerm();
+            return division.getInfo().isLeaderReady()
+                            && LeaderConfirmation.isConfirmedBy(asking, term, members.others())
+                    ? Optional.of(division.getRaftLog().getLastCommittedIndex())
+                    : Optional.empty();
+        } catch (IOException notThereYet) {
+            return Optional.empty();
+        }
     }
 
     @Override

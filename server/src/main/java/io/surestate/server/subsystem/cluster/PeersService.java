@@ -17,6 +17,7 @@ import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.replication.election.LeaderMonitor;
+import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.ReadIndexRounds;
 import io.surestate.server.replication.log.ReplicatedLog;
 import java.util.concurrent.CompletableFuture;
@@ -98,8 +99,9 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
             if (!leaderCalls.leading()) {
                 throw leaderCalls.notLeader();
             }
-            return readIndex
-                    .next()
+            return log.readIndexFor(new FollowerTerm(request.getServerId(), request.getTerm()))
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(readIndex::next)
                     .thenApply(index ->
                             GetReadIndexResponse.newBuilder().setIndex(index).build());
         });

@@ -30,7 +30,7 @@ public final class JsonReplies {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
-    private static final ThreadLocal<ManifestWriter> WRITER = ThreadLocal.withInitial(ManifestWriter::new);
+    private static final ManifestWriter WRITER = new ManifestWriter();
 
     private JsonReplies() {}
 
@@ -39,7 +39,7 @@ public final class JsonReplies {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(before.getBytes(UTF_8));
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            WRITER.get().write(message, out);
+            WRITER.write(message, out);
             out.writeRaw(after);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

@@ -52,22 +52,29 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
     private final Response response;
     private final Backend backend;
     private final CallOwner owner = new CallOwner();
+    /** Runs a step on the calling thread, or on the one that is running another step. */
+    private final Executor inOrder = new SerializedExecutor();
+    /** Runs a step in order on Jetty's pool, for callers that must not be held up, such as the apply thread. */
     private final Executor serial;
+
     private final ResponseWriter out;
     private final ClientCall<Q, R> call;
     private final String requestId;
     private boolean admitted;
     private boolean closed;
+    private volatile boolean watching;
+    /** Counts the messages of a watch that were asked for and are not written yet. */
+    private int requested = 1;
 
     /** What all exchanges share. */
-    record Backend(Channel channel, ExchangeOwners owners, ByteBudget bodies, ByteBudget replies) {}
+    record Backend(
+            Channel channel, ExchangeOwners owners, ByteBudget bodies, ByteBudget replies, ServerSentEvents events) {}
 
     Exchange(Route<Q, R> route, Backend backend, Request request, Response response, Callback callback) {
         this.route = route;
         this.request = request;
         this.response = response;
         this.backend = backend;
-        Executor inOrder = new SerializedExecutor();
         Executor pool = request.getComponents().getExecutor();
         this.serial = step -> pool.execute(() -> inOrder.execute(step));
         this.out =
@@ -79,14 +86,19 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
                         route.rpc.toBuilder()
                                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                                 .build(),
-                        CallOptions.DEFAULT.withExecutor(serial));
+                        CallOptions.DEFAULT.withExecutor(route.isWatch() ? this::onWatchThread : serial));
+    }
+
+    /** The turns of an open watch have threads of their own, and a write does not block. */
+    private void onWatchThread(Runnable step) {
+        (watching ? inOrder : serial).execute(step);
     }
 
     void start(Credentials credentials) {
         // A stream may be quiet for long. A write that stalls still times out.
         request.addIdleTimeoutListener(timeout -> false);
         request.addFailureListener(failure -> serial.execute(out::abort));
-        serial.execute(() -> {
+        inOrder.execute(() -> {
             if (!out.ended()) {
                 Metadata headers = LocalCalls.headers(credentials);
                 Runnable forget = backend.owners().register(owner, headers);
@@ -110,14 +122,14 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         if (!admitted && !out.ended()) {
             admitted = true;
             BodyReader.read(request, backend.bodies().lease(owner))
-                    .thenAcceptAsync(this::send, serial)
+                    .thenAcceptAsync(this::send, inOrder)
                     .whenCompleteAsync(
                             (sent, failure) -> {
                                 if (failure != null) {
                                     fail(problem(Objects.requireNonNullElse(failure.getCause(), failure)));
                                 }
                             },
-                            serial);
+                            inOrder);
         }
     }
 
@@ -181,9 +193,7 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         }
         try {
             if (reply instanceof WatchResponse changes) {
-                String id = changes.getResumeToken().isEmpty() ? "" : "id: " + changes.getResumeToken() + "\n";
-                stream(EVENTS, JsonReplies.encode(id + "data: ", changes, "\n\n"), false)
-                        .thenRun(() -> call.request(1));
+                sendEvent(changes);
             } else if (reply instanceof ReadOutputResponse chunk) {
                 if (!out.started()) {
                     response.getHeaders().put("Surestate-Offset", chunk.getOffset());
@@ -197,6 +207,21 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
                     .setOutcomeUnknown(!requestId.isEmpty())
                     .build()));
         }
+    }
+
+    /** After a small message it asks for two, so that the watcher stays ready and need not be woken after each. */
+    private void sendEvent(WatchResponse changes) {
+        watching = true;
+        ByteBuffer event = backend.events().encode(changes);
+        int window = event.remaining() <= ServerSentEvents.SMALL_BYTES_MAX ? 2 : 1;
+        stream(EVENTS, event, false)
+                .thenRunAsync(
+                        () -> {
+                            for (requested--; requested < window; requested++) {
+                                call.request(1);
+                            }
+                        },
+                        inOrder);
     }
 
     private void answer(R reply) {

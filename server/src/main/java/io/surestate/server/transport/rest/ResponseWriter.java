@@ -54,13 +54,11 @@ final class ResponseWriter {
             ended = true;
             callback.completeWith(written);
         } else {
-            written.whenCompleteAsync(
-                    (done, failure) -> {
-                        if (failure != null) {
-                            abort();
-                        }
-                    },
-                    serial);
+            written.whenComplete((done, failure) -> {
+                if (failure != null) {
+                    serial.execute(this::abort);
+                }
+            });
         }
         return written;
     }

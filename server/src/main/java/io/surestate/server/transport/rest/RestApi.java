@@ -70,7 +70,8 @@ public final class RestApi extends Handler.Abstract {
                 channel,
                 owners,
                 new ByteBudget("HTTP requests", SMALL_BODY_BYTES, bytesMax / 8),
-                new ByteBudget("HTTP replies that clients have not read", SMALL_REPLY_BYTES, bytesMax));
+                new ByteBudget("HTTP replies that clients have not read", SMALL_REPLY_BYTES, bytesMax),
+                new ServerSentEvents());
         this.authenticated = authenticated;
         this.routes = routes;
         this.openApi = Suppliers.memoize(() -> OpenApi.document(routes));

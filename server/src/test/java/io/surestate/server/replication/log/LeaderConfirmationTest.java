@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderConfirmationTest {
     private final Map<String, CompletableFuture<Long>> answers = Map.of(
@@ -22,7 +24,7 @@ class LeaderConfirmationTest {
         }
 
         @Override
-        public CompletableFuture<Long> readIndex(String serverId) {
+        public CompletableFuture<Long> readIndex(String serverId, FollowerTerm asking) {
             throw new UnsupportedOperationException(serverId);
         }
     };
@@ -74,5 +76,22 @@ class LeaderConfirmationTest {
         assertThat(refuted).isCompleted();
         assertThat(LeaderConfirmation.ask(9, List.of("s2", "s3", "s4", "s5"), peers))
                 .isCompletedExceptionally();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "s2, 3, s2, true",
+        "s2, 3, s2 s3, true",
+        "s2, 3, s2 s3 s4, false",
+        "s2, 3, s2 s3 s4 s5, false",
+        "s2, 4, s2 s3, false",
+        "s2, 2, s2 s3, false",
+        "s4, 3, s2 s3, false",
+        "'', 0, s2 s3, false"
+    })
+    void aFollowerConfirmsItsOwnReadOnlyAsAVoterOfThatTermWhoMakesAMajority(
+            String id, long term, String others, boolean confirmed) {
+        assertThat(LeaderConfirmation.isConfirmedBy(new FollowerTerm(id, term), 3, List.of(others.split(" "))))
+                .isEqualTo(confirmed);
     }
 }
