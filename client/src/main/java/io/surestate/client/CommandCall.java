@@ -86,6 +86,11 @@ final class CommandCall<Q extends Message, R extends Message> extends ClientCall
         }
     }
 
+    /** Returns whether a caller waits for it, and may then send another. */
+    boolean hasCaller() {
+        return counted;
+    }
+
     /** Only a request with an id can be repeated if the stream breaks. */
     private boolean mayStream() {
         Deadline deadline = deadline();

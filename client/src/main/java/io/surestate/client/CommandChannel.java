@@ -61,9 +61,13 @@ final class CommandChannel extends Channel {
         return unary;
     }
 
-    /** Counts a command until {@link #ended}; true if others are in flight. */
+    /** Counts a command until {@link #ended}; true if others are in flight or about to be. */
     boolean began() {
-        return inFlight.getAndIncrement() > 0;
+        return inFlight.getAndIncrement() > 0 || expectsSeveral();
+    }
+
+    private synchronized boolean expectsSeveral() {
+        return current != null && current.stream.expectsSeveral();
     }
 
     void ended() {

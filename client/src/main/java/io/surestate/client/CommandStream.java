@@ -20,15 +20,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Carries commands to one server on one stream. A message takes all commands that wait when the network thread gets to it. Thread-safe. */
+/**
+ * Carries commands to one server on one stream. A message takes all commands that wait when the network thread gets to it.
+ *
+ * <p>Blocking callers that were answered together wake one by one. If the first were sent at once, they would take several log
+ * entries instead of one. So a message waits until they are all back, or for a millisecond. Thread-safe.
+ */
 final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     /** The field tag and the length of a command take at most this much. */
     private static final int FRAMING_BYTES = 4;
+
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private enum State {
         OPENING,
@@ -46,6 +54,11 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     private List<StreamedCommand> unsent = new ArrayList<>();
     private State state = State.OPENING;
     private long sequence;
+    /** Counts the callers that have just been answered and have sent nothing since. */
+    private int expected;
+
+    private long answeredNanos = System.nanoTime() - LINGER_NANOS;
+    private @Nullable Future<?> linger;
     /** Holds when the next check for commands that are past their deadlines is due. */
     private @Nullable Deadline nextExpiry;
 
@@ -80,9 +93,18 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return state == State.BROKEN;
     }
 
+    /** Returns whether several callers have just been answered, so that the next command is unlikely to stay alone. */
+    synchronized boolean expectsSeveral() {
+        return expected > 1 && lingerNanosLeft() > 0;
+    }
+
+    private long lingerNanosLeft() {
+        return answeredNanos + LINGER_NANOS - System.nanoTime();
+    }
+
     /** Queues the command, or returns false if the stream takes no commands now. */
     synchronized boolean offer(CommandCall<?, ?> command) {
-        if (state != State.OPEN || (unsent.isEmpty() && !onLoop(0, this::send))) {
+        if (state != State.OPEN || !scheduleSend(command)) {
             return false;
         }
         sequence++;
@@ -92,11 +114,32 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return true;
     }
 
+    /** Returns false once the client is closed. */
+    private boolean scheduleSend(CommandCall<?, ?> command) {
+        if (command.hasCaller() && expected > 0) {
+            expected--;
+        }
+        long waitNanos = expected > 0 ? lingerNanosLeft() : 0;
+        try {
+            if (waitNanos > 0 && unsent.isEmpty()) {
+                linger = loop.schedule(this::send, waitNanos, TimeUnit.NANOSECONDS);
+            } else if (waitNanos <= 0 && (unsent.isEmpty() || (linger != null && linger.cancel(false)))) {
+                loop.execute(this::send);
+            }
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
+
     /** Closes this side of the stream, after the commands that wait. */
     synchronized void finish() {
         if (state == State.OPEN || state == State.OPENING) {
             state = State.FINISHED;
-            onLoop(0, call::halfClose);
+            onLoop(0, () -> {
+                send();
+                call.halfClose();
+            });
         }
     }
 
@@ -114,7 +157,9 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
             message.addCommands(command);
             bytes += size;
         }
-        call.sendMessage(message.build());
+        if (bytes > 0) {
+            call.sendMessage(message.build());
+        }
     }
 
     private synchronized List<StreamedCommand> takeUnsent() {
@@ -155,7 +200,7 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
 
     @Override
     public void onMessage(StreamCommandsResponse response) {
-        accepted();
+        received(response);
         Metadata headers = headersOf(response);
         for (StreamedResult result : response.getResultsList()) {
             CommandCall<?, ?> command = take(result.getSequence());
@@ -174,7 +219,13 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return headers;
     }
 
-    private synchronized void accepted() {
+    private synchronized void received(StreamCommandsResponse response) {
+        expected = lingerNanosLeft() > 0 ? expected : 0;
+        answeredNanos = System.nanoTime();
+        for (StreamedResult result : response.getResultsList()) {
+            CommandCall<?, ?> command = unanswered.get(result.getSequence());
+            expected += command != null && command.hasCaller() ? 1 : 0;
+        }
         if (state == State.OPENING) {
             state = State.OPEN;
         }
@@ -197,18 +248,18 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return left;
     }
 
-    /** Schedules the work, or returns false once the client is closed. */
+    /** Schedules the work, unless the client is closed. */
     @SuppressWarnings("FutureReturnValueIgnored") // No caller waits for the work.
-    private boolean onLoop(long afterNanos, Runnable work) {
+    private void onLoop(long afterNanos, Runnable work) {
         try {
             if (afterNanos == 0) {
                 loop.execute(work);
             } else {
                 loop.schedule(work, afterNanos, TimeUnit.NANOSECONDS);
             }
-            return true;
         } catch (RejectedExecutionException closed) {
-            return false;
+            // Closing the client has ended the stream.
+
         }
     }
 }

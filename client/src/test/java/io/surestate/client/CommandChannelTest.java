@@ -151,6 +151,22 @@ class CommandChannelTest {
     }
 
     @Test
+    void aCommandIsSentAlthoughTheCallersThatWereAnsweredWithItsOwnNeverComeBack() throws Exception {
+        openStream();
+        CompletableFuture<Future<SubmitJobResponse>> next = new CompletableFuture<>();
+        jobs.submitJob(submission("a"))
+                .addListener(() -> next.complete(jobs.submitJob(submission("probe"))), Runnable::run);
+        var unused = jobs.submitJob(submission("b"));
+
+        StreamCommandsResponse.Builder both = StreamCommandsResponse.newBuilder();
+        both.addResultsBuilder().setSequence(streams.next().getSequence());
+        both.addResultsBuilder().setSequence(streams.next().getSequence());
+        streams.opened.get(0).onNext(both.build());
+
+        assertThat(revision(next.get(1, TimeUnit.MINUTES))).isEqualTo(8);
+    }
+
+    @Test
     void acknowledgementsGoOnAnOpenStream() throws Exception {
         openStream();
         var unused = RequestsGrpc.newFutureStub(client.channel(server.endpoint()))
