@@ -7,6 +7,7 @@ import io.surestate.bench.commit.DeviceSlots;
 import io.surestate.bench.harness.BenchCluster;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.harness.IntegerArgument;
+import io.surestate.bench.harness.ReadyNodes;
 import io.surestate.bench.harness.ServerPauses;
 import io.surestate.bench.job.JobBatches;
 import io.surestate.bench.recovery.FailoverTime;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compare",
         description =
-                "Measure device claims beside etcd, scheduling beside kube-scheduler, commands beside Slurm, failover and pauses.",
+                "Measure device claims and watches beside etcd, scheduling beside kube-scheduler, commands beside Slurm, failover and pauses.",
         footer =
                 "Needs etcd on the PATH, and for scheduling also kube-apiserver and kube-scheduler. Commands need root, and leave out Slurm unless it is installed.")
 public final class Compare implements Callable<Integer> {
@@ -52,6 +54,7 @@ public final class Compare implements Callable<Integer> {
     enum Part {
         commits,
         scheduling,
+        watches,
         failover,
         commands
     }
@@ -78,8 +81,7 @@ public final class Compare implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             converter = IntegerArgument.Positive.class,
-            description =
-                    "Load on Surestate before commits are measured, and again before scheduling is. Default: 150.")
+            description = "Load on Surestate before each of commits, scheduling and watches is measured. Default: 150.")
     private int warmUpSeconds = 150;
 
     @Option(
@@ -95,10 +97,18 @@ public final class Compare implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         require(Part.commits, "etcd");
+        require(Part.watches, "etcd");
         require(Part.scheduling, "etcd", "kube-apiserver", "kube-scheduler");
+        BenchCluster.useShippedFlags(ServerPauses.JVM_FLAG);
         String commands = parts.contains(Part.commands) ? CommandTimes.table() : "";
-        if (!parts.equals(Set.of(Part.commands))) {
+        if (!Set.of(Part.commands, Part.watches).containsAll(parts)) {
             measureServers();
+        }
+        if (parts.contains(Part.watches)) {
+            // Its held jobs stay, so it has a cluster of its own.
+            BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> watches(cluster, api));
+        }
+        if (!parts.equals(Set.of(Part.commands))) {
             rows.forEach(System.out::println);
         }
         if (!commands.isEmpty()) {
@@ -108,7 +118,7 @@ public final class Compare implements Callable<Integer> {
     }
 
     private void measureServers() throws IOException, InterruptedException {
-        BenchCluster.useShippedFlags(ServerPauses.JVM_FLAG);
+
         BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             api.submit(Api.shellJob("first", 1, "true"));
             api.cancel("first");
@@ -210,6 +220,38 @@ public final class Compare implements Callable<Integer> {
 
     private static double rate(List<LedgerTurn> turns) {
         return median(turns, turn -> turn.result().perSecond());
+    }
+
+    private void watches(ProcessCluster cluster, Api api) throws IOException, InterruptedException {
+        cluster.startFakeNodes("fake", "2x8");
+        ReadyNodes.await(api, 2);
+        Supplier<WatchedStore> jobs = () -> {
+            int leader = BenchCluster.leaderIndex(api);
+            return new WatchedJobs(
+                    api.client().channel(cluster.layout().endpoint(leader)),
+                    api.client().channel(cluster.layout().endpoint((leader + 1) % SERVERS)));
+        };
+        warmUp(turn -> WatchLatency.ALL.get(turn % WatchLatency.ALL.size()).warmUp(jobs.get()));
+        try (PeerProcesses processes = new PeerProcesses();
+                EtcdCluster etcd = EtcdCluster.start(processes, SERVERS)) {
+            WatchedStore keys = new WatchedKeys(etcd.leaderChannel(), etcd.followerChannel());
+            for (WatchLatency latency : WatchLatency.ALL) {
+                progress("warm-up, etcd", latency.warmUp(keys));
+            }
+            for (WatchLatency latency : WatchLatency.ALL) {
+                List<Double> own = new ArrayList<>();
+                List<Double> peer = new ArrayList<>();
+                for (int round = 0; round < rounds; round++) {
+                    own.add(progress("Surestate, " + latency.title(), latency.measure(jobs.get())));
+                    peer.add(progress("etcd", latency.measure(keys)));
+                }
+                double ours = median(own, millis -> millis);
+                double theirs = median(peer, millis -> millis);
+                row(
+                        "| Milliseconds from a write to %s | %.1f | etcd: %.1f | %.2f |",
+                        latency.title(), ours, theirs, ours / theirs);
+            }
+        }
     }
 
     private void scheduling(Api api, ExecutorService threads) throws IOException, InterruptedException {

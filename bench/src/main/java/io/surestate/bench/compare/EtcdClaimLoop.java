@@ -1,5 +1,7 @@
 package io.surestate.bench.compare;
 
+import static io.surestate.bench.compare.EtcdCluster.field;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.UnknownFieldSet;
@@ -58,13 +60,6 @@ final class EtcdClaimLoop implements ClosedLoop.Worker {
         return UnknownFieldSet.newBuilder()
                 .mergeLengthDelimitedField(COMPARE_KEY, key)
                 .mergeVarintField(COMPARE_VERSION, 0)
-                .build()
-                .toByteString();
-    }
-
-    private static ByteString field(int number, ByteString value) {
-        return UnknownFieldSet.newBuilder()
-                .mergeLengthDelimitedField(number, value)
                 .build()
                 .toByteString();
     }

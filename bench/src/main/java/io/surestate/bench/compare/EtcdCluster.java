@@ -1,5 +1,6 @@
 package io.surestate.bench.compare;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
@@ -74,6 +75,10 @@ final class EtcdCluster implements AutoCloseable {
         return client.channel(members.get(leaderIndex()));
     }
 
+    Channel followerChannel() {
+        return client.channel(members.get((leaderIndex() + 1) % members.size()));
+    }
+
     /** In the order in which the members were started. */
     int leaderIndex() {
         return members.indexOf(leader().orElseThrow(() -> new BenchmarkFailed("etcd: no leader")));
@@ -113,5 +118,12 @@ final class EtcdCluster implements AutoCloseable {
     @Override
     public void close() {
         client.close();
+    }
+
+    static ByteString field(int number, ByteString value) {
+        return UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(number, value)
+                .build()
+                .toByteString();
     }
 }
