@@ -66,6 +66,13 @@
         <!-- Benchmarks run servers with the shipped JVM flags. -->
         <directory>../dist/src/main/lib</directory>
       </resource>
+      <resource>
+        <!-- The fault campaign gives its nodes a share that can hang. -->
+        <directory>../node-agent/src/test/resources/io/surestate/agent</directory>
+        <includes>
+          <include>file-server.c</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -6,8 +6,10 @@ import io.surestate.bench.faults.history.History;
 import io.surestate.bench.faults.history.HistoryFile;
 import io.surestate.bench.faults.inject.FaultKind;
 import io.surestate.bench.faults.inject.FaultKinds;
+import io.surestate.bench.faults.inject.PlannedFault;
 import io.surestate.bench.faults.report.Report;
 import io.surestate.bench.faults.testbed.Sandbox;
+import io.surestate.bench.faults.testbed.Testbed;
 import io.surestate.bench.harness.BenchCluster;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.harness.IntegerArgument;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,7 +39,7 @@ import picocli.CommandLine.Spec;
         description = "Inject faults into a cluster under load, check its history and measure the outages.",
         footer = {
             "",
-            "It needs root, loop devices, ip, nft, mkfs.ext4, perl and cc. The exit code is 1 if a property is violated.",
+            "It needs root, loop devices, ip, nft, mkfs.ext4, perl, cc and libfuse. The exit code is 1 if a property is violated.",
             "docs/develop/availability.md names the kinds. Options of bench/run, such as --jvm-flags, come before faults."
         })
 final class Faults implements Callable<Integer> {
@@ -54,6 +57,18 @@ final class Faults implements Callable<Integer> {
             converter = IntegerArgument.Positive.class,
             description = "Faults that must take effect (default: 300).")
     private int faults = 300;
+
+    @Option(
+            names = "--overlap",
+            description =
+                    "Inject two or three faults together. --faults then counts the rounds in which two took effect.")
+    private boolean overlap;
+
+    @Option(
+            names = "--distribution",
+            paramLabel = "DIRECTORY",
+            description = "Run the servers and agents of another version (default: this build).")
+    private Optional<Path> distribution = Optional.empty();
 
     @Option(
             names = "--minutes",
@@ -128,7 +143,24 @@ final class Faults implements Callable<Integer> {
         if (!inside && Files.exists(directory)) {
             throw misuse("--out", directory, "a directory that does not exist");
         }
-        return new CampaignOptions(directory, seed, faults, chosen, nodes, Duration.ofMinutes(minutes));
+        if (distribution.isPresent() && !Files.isRegularFile(distribution.get().resolve("bin/surestated"))) {
+            throw misuse("--distribution", distribution.get(), "a directory with bin/surestated");
+        }
+        if (overlap
+                && PlannedFault.overlapping(2, chosen, Testbed.SERVERS.get(0), new Random(seed))
+                                .size()
+                        < 2) {
+            throw misuse("--kinds", String.join(",", kinds), "kinds that can overlap");
+        }
+        return new CampaignOptions(
+                directory,
+                seed,
+                faults,
+                overlap,
+                distribution.map(Path::toAbsolutePath),
+                chosen,
+                nodes,
+                Duration.ofMinutes(minutes));
     }
 
     private List<FaultKind> matching(String pattern) {

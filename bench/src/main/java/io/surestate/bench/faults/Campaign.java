@@ -7,6 +7,7 @@ import io.surestate.bench.faults.history.HistoryFile;
 import io.surestate.bench.faults.inject.FaultKind;
 import io.surestate.bench.faults.inject.FaultKinds;
 import io.surestate.bench.faults.inject.Injection;
+import io.surestate.bench.faults.inject.PlannedFault;
 import io.surestate.bench.faults.inject.Scene;
 import io.surestate.bench.faults.load.Workload;
 import io.surestate.bench.faults.testbed.Sandbox;
@@ -16,16 +17,21 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Injects faults one at a time, in rounds of all kinds, each into a cluster that is whole. Not thread-safe. */
+/** Injects faults in rounds, each into a cluster that is whole. A round has one fault, or some that overlap. Not thread-safe. */
 public final class Campaign {
     /** Longer than the servers need to replace an unhealthy leader, so that a late interruption is seen. */
     private static final Duration IN_FORCE_MIN = Duration.ofSeconds(6);
@@ -34,6 +40,14 @@ public final class Campaign {
 
     private static final Duration IN_FORCE_MAX = Duration.ofSeconds(40);
     private static final int LONG_ONE_IN = 12;
+    /** It is the resolution of the measured outages. */
+    private static final long WRITE_PAUSE_MILLIS = 150;
+    /** Overlapping faults restart several processes at once, which need the processors. */
+    private static final long OVERLAP_WRITE_PAUSE_MILLIS = 400;
+
+    private static final int STAGGER_MILLIS_MAX = 2_000;
+    private static final int EXTRA_MILLIS_MAX = 6_000;
+    private static final int ROUNDS_WITHOUT_EFFECT_MAX = 10;
     private static final Duration SERVED_BEFORE_HEALING = Duration.ofSeconds(3);
     private static final Duration SERVED_AFTER_HEALING = Duration.ofSeconds(1);
     private static final Duration WARM_UP = Duration.ofSeconds(10);
@@ -52,7 +66,8 @@ public final class Campaign {
         this.options = options;
         this.history = history;
         this.out = out;
-        testbed = new Testbed(options.cluster(), options.scratch(), options.simulatedNodes(), history);
+        testbed = new Testbed(
+                options.cluster(), options.scratch(), options.simulatedNodes(), options.distribution(), history);
         workload = new Workload(testbed, history);
         health = new ClusterHealth(testbed.layout(), Testbed.NODES.size() + options.simulatedNodes());
     }
@@ -68,54 +83,113 @@ public final class Campaign {
     private void run() {
         long deadline = Uptime.millis() + options.timeLimit().toMillis();
         require(testbed.await(RECOVERY_MAX, this::isWhole), "the cluster did not start");
-        workload.start(options.seed(), options.simulatedNodes());
+        workload.start(
+                options.seed(),
+                options.simulatedNodes(),
+                options.overlap() ? OVERLAP_WRITE_PAUSE_MILLIS : WRITE_PAUSE_MILLIS);
         require(awaitRecovery(WARM_UP), "the clients and tasks did not start");
-        injectAll(() -> counted < options.faults() && Uptime.millis() < deadline);
+        BooleanSupplier more = () -> counted < options.faults() && Uptime.millis() < deadline;
+        if (options.overlap()) {
+            injectOverlapping(more);
+        } else {
+            injectSingly(more);
+        }
         workload.finish();
     }
 
-    private void injectAll(BooleanSupplier more) {
+    private void injectSingly(BooleanSupplier more) {
         Random random = new Random(options.seed());
         int before;
         do {
             before = counted;
-            List<FaultKind> round = new ArrayList<>(options.kinds());
-            Collections.shuffle(round, random);
-            round.add(0, FaultKinds.NONE);
-            for (FaultKind kind : round) {
-                if (!more.getAsBoolean() || !inject(kind, new Random(random.nextLong()))) {
+            List<FaultKind> cycle = new ArrayList<>(options.kinds());
+            Collections.shuffle(cycle, random);
+            cycle.add(0, FaultKinds.NONE);
+            for (FaultKind kind : cycle) {
+                Random own = new Random(random.nextLong());
+                if (!more.getAsBoolean() || !run(List.of(PlannedFault.of(kind, leader, own)), own)) {
                     return;
                 }
             }
         } while (counted > before);
     }
 
-    /** Returns whether the cluster recovered. */
-    private boolean inject(FaultKind kind, Random random) {
-        String target = kind.target().choose(leader, random);
-        boolean isLong = random.nextInt(kind.harm() == Harm.LEASE ? 2 : LONG_ONE_IN) == 0;
-        long injected = Uptime.millis();
-        Injection injection;
-        try {
-            injection = kind.injector().apply(new Scene(testbed, workload.tasks(), target, leader, random));
-        } catch (NoSuchElementException noTarget) {
-            injection = Optional::empty;
+    private void injectOverlapping(BooleanSupplier more) {
+        Random random = new Random(options.seed());
+        int withoutEffect = 0;
+        while (more.getAsBoolean() && withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX) {
+            int before = counted;
+            Random own = new Random(random.nextLong());
+            if (!run(PlannedFault.overlapping(own.nextInt(3) == 0 ? 2 : 3, options.kinds(), leader, own), own)) {
+                return;
+            }
+            withoutEffect = counted > before ? 0 : withoutEffect + 1;
         }
-        keepInForce(injection, isLong ? IN_FORCE_LONG : IN_FORCE_MIN);
+    }
+
+    /** Returns whether the cluster recovered. */
+    private boolean run(List<PlannedFault> round, Random random) {
+        boolean harmsLease = round.stream().anyMatch(planned -> planned.kind().harm() == Harm.LEASE);
+        Duration least = random.nextInt(harmsLease ? 2 : LONG_ONE_IN) == 0 ? IN_FORCE_LONG : IN_FORCE_MIN;
+        long injected = Uptime.millis();
+        Map<PlannedFault, Injection> inForce = new LinkedHashMap<>();
+        for (PlannedFault planned : round) {
+            if (!inForce.isEmpty()) {
+                keepFor(inForce.values(), Duration.ofMillis(random.nextInt(STAGGER_MILLIS_MAX)));
+            }
+            inForce.put(planned, inject(planned, random));
+        }
+        if (options.overlap()) {
+            // Together they may take the quorum away, so nothing is waited for.
+            keepFor(inForce.values(), least.plusMillis(random.nextInt(EXTRA_MILLIS_MAX)));
+        } else {
+            inForce.values().forEach(injection -> keepUntilServed(injection, least));
+        }
         long healed = Uptime.millis();
-        String evidence = injection.heal().orElse("");
+        Map<PlannedFault, String> evidence = new HashMap<>();
+        inForce.entrySet().stream()
+                .sorted(Comparator.comparing(fault -> fault.getKey().needsQuorum()))
+                .forEachOrdered(fault ->
+                        evidence.put(fault.getKey(), fault.getValue().heal().orElse("")));
         boolean recovered = awaitRecovery(SERVED_AFTER_HEALING);
-        Fault fault =
-                new Fault(kind.name(), target, kind.harm(), injected, healed, Uptime.millis(), recovered, evidence);
-        history.accept(fault);
-        counted += fault.counts() ? 1 : 0;
-        print(fault);
-        // Or a gap that the next fault causes would begin within this one.
-        testbed.await(RECOVERY_MAX, () -> !recovered || workload.servedAfter(fault.ended()));
+        long ended = Uptime.millis();
+        List<Fault> faults = round.stream()
+                .map(one -> new Fault(
+                        one.kind().name(),
+                        one.target(),
+                        one.kind().harm(),
+                        injected,
+                        healed,
+                        ended,
+                        recovered,
+                        evidence.getOrDefault(one, "")))
+                .toList();
+        counted += faults.stream().filter(Fault::counts).count() >= (options.overlap() ? 2 : 1) ? 1 : 0;
+        faults.forEach(history);
+        faults.forEach(this::print);
+        // Otherwise a gap that the next round causes would begin within this one.
+        testbed.await(RECOVERY_MAX, () -> !recovered || workload.servedAfter(ended));
         return recovered;
     }
 
-    private void keepInForce(Injection injection, Duration least) {
+    private Injection inject(PlannedFault fault, Random random) {
+        try {
+            return fault.kind()
+                    .injector()
+                    .apply(new Scene(testbed, workload.tasks(), testbed.newFirewall(), fault.target(), leader, random));
+        } catch (NoSuchElementException noTarget) {
+            return Optional::empty;
+        }
+    }
+
+    private void keepFor(Collection<Injection> injections, Duration time) {
+        testbed.await(time, () -> {
+            injections.forEach(Injection::hasTakenEffect);
+            return false;
+        });
+    }
+
+    private void keepUntilServed(Injection injection, Duration least) {
         long earliest = Uptime.millis() + least.toMillis();
         testbed.await(
                 IN_FORCE_MAX,

@@ -22,6 +22,10 @@ public final class Checker {
         violations.put("exactly once", ExactlyOnce.check(history));
         violations.put("no device held twice", ExclusiveDevices.check(history));
         violations.put("watches complete", CompleteWatches.check(history));
+        Freshness freshness = new Freshness(history);
+        violations.put("reads fresh", freshness.ofReads());
+        violations.put("watches fresh", freshness.ofWatches());
+        violations.put("one attempt at a time", ExclusiveDevices.checkAttempts(history));
         violations.put("no needless restart", TaskRestarts.check(history));
         violations.put("cluster recovers", Recovery.check(history));
         return violations;

@@ -28,12 +28,22 @@ final class ExclusiveDevices {
 
     static List<String> check(History history) {
         List<Use> uses = new ArrayList<>(grants(history));
-        history.all(TaskRun.class).forEach(run -> uses.add(new Use(run.job(), run.device(), run.first(), run.last())));
+        uses.addAll(runs(history));
         List<String> violations = new ArrayList<>(ledger(history));
         violations.addAll(freedInUse(history));
         violations.addAll(overlaps(uses, Use::device));
-        violations.addAll(overlaps(uses, Use::holder));
+
         return violations;
+    }
+
+    static List<String> checkAttempts(History history) {
+        return overlaps(runs(history), Use::holder);
+    }
+
+    private static List<Use> runs(History history) {
+        return history.all(TaskRun.class).stream()
+                .map(run -> new Use(run.job(), run.device(), run.first(), run.last()))
+                .toList();
     }
 
     private static List<String> ledger(History history) {

@@ -84,6 +84,24 @@ public sealed interface Event {
     record Watched(String watcher, long revision, long checksum, List<AllocationChange> allocations, List<String> jobs)
             implements Event {}
 
+    /** A progress mark of a watch, which the server cannot have sent before {@code sentAfter}. */
+    record WatchProgress(String server, long sentAfter, long revision) implements Event {}
+
+    /**
+     * The ids of a node's allocations, as one server listed them.
+     *
+     * @param minRevision is 0 for a linearizable read
+     */
+    record Read(
+            String server,
+            long sent,
+            long answered,
+            long minRevision,
+            long revision,
+            String node,
+            List<String> allocations)
+            implements Event {}
+
     /** A server answered COMPACTED, so the watch lacks the revisions after {@code after}, through {@code through}. */
     record WatchCompacted(String watcher, long after, long through) implements Event {}
 
@@ -122,7 +140,7 @@ public sealed interface Event {
     }
 
     /**
-     * A fault, from its injection until the cluster was whole again.
+     * A fault, from its injection until the cluster was whole again. Overlapping faults have the times of their round.
      *
      * @param target a server or node; for {@link Harm#TASK}, a job
      * @param ended when the cluster had recovered, or the campaign gave up waiting for that

@@ -40,6 +40,13 @@ public final class History {
         return List.copyOf(last.values());
     }
 
+    /** Returns the faults, with those that overlapped in one list. */
+    public List<List<Event.Fault>> rounds() {
+        return List.copyOf(all(Event.Fault.class).stream()
+                .collect(Collectors.groupingBy(Event.Fault::injected, TreeMap::new, Collectors.toList()))
+                .values());
+    }
+
     public <E extends Event> Optional<E> first(Class<E> type) {
         return all(type).stream().findFirst();
     }

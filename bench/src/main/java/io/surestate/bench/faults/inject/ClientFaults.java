@@ -3,6 +3,9 @@ package io.surestate.bench.faults.inject;
 import io.surestate.bench.faults.testbed.Testbed;
 import io.surestate.cli.SsctlMain;
 import io.surestate.client.Endpoint;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.tls.TlsFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,8 +21,12 @@ final class ClientFaults {
     private ClientFaults() {}
 
     static Injection inject(Scene scene, Function<ProcessHandle, Injection> fault) {
+        ClusterLayout layout = scene.testbed().layout();
         File output = scene.testbed().scratch().resolve("watch.out").toFile();
-        Process client = start(scene.testbed().layout().endpoint(Testbed.SERVERS.indexOf(scene.leader())), output);
+        Process client = start(
+                layout.endpoint(Testbed.SERVERS.indexOf(scene.leader())),
+                layout.pki().issue("CN=admin,O=admin", TestPki.valid()),
+                output);
         boolean watching = scene.testbed().await(START_MAX, () -> output.length() > 0) && client.isAlive();
         Injection injection = fault.apply(client.toHandle());
         return Injection.until(
@@ -33,7 +40,7 @@ final class ClientFaults {
                 });
     }
 
-    private static Process start(Endpoint server, File output) {
+    private static Process start(Endpoint server, TlsFiles tls, File output) {
         try {
             return new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
@@ -45,6 +52,9 @@ final class ClientFaults {
                             System.getProperty("java.class.path"),
                             SsctlMain.class.getName(),
                             "watch",
+                            "--ca=" + tls.ca(),
+                            "--cert=" + tls.cert(),
+                            "--key=" + tls.key(),
                             "--server",
                             server.toString())
                     .redirectOutput(output)

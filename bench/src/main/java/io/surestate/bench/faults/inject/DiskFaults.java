@@ -1,12 +1,13 @@
 package io.surestate.bench.faults.inject;
 
 import io.surestate.bench.faults.testbed.LogTail;
+import io.surestate.bench.faults.testbed.Share;
 import io.surestate.client.SurestateException;
 import io.surestate.testkit.cluster.Api;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Disks that are full, fail or hang under a running process. */
+/** Disks and shares that are full, fail or hang under a running process. */
 final class DiskFaults {
     private DiskFaults() {}
 
@@ -21,7 +22,7 @@ final class DiskFaults {
     }
 
     private static boolean hasDiskCondition(Scene scene) {
-        try (Api api = Api.of(scene.testbed().layout())) {
+        try (Api api = scene.testbed().impatientApi()) {
             return api.node(scene.target()).getNode().getStatus().getConditionsList().stream()
                     .anyMatch(condition -> condition.getName().equals("disk"));
         } catch (SurestateException unavailable) {
@@ -58,5 +59,14 @@ final class DiskFaults {
                 () -> Optional.of("a thread waits for the disk")
                         .filter(text -> ProcessFaults.threadStates(process).contains("D")),
                 scene.disk()::resume);
+    }
+
+    static Injection hangShare(Scene scene) {
+        Share share = scene.testbed().share(scene.target());
+        share.hang();
+        return Injection.until(
+                () -> Optional.of("a task waits for the share")
+                        .filter(text -> scene.tasks().waitsForShare(scene.target())),
+                share::resume);
     }
 }

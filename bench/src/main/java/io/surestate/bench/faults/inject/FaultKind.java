@@ -8,7 +8,21 @@ import java.util.Random;
 import java.util.function.Function;
 
 /** One row of the table of outages. */
-public record FaultKind(String name, Target target, Harm harm, Function<Scene, Injection> injector) {
+public record FaultKind(String name, Target target, Layer layer, Harm harm, Function<Scene, Injection> injector) {
+    /** The part of a host that a fault hits, which decides what it can overlap with. */
+    public enum Layer {
+        /** The processes, disk or clock of a host. */
+        HOST,
+        NETWORK,
+        SHARE,
+        /** The log or snapshots of a server, which only a quorum of the others can restore. */
+        DATA,
+        /** The membership of a server, with its data. */
+        MEMBERS,
+        /** A client, which needs a working leader for its start and its end. */
+        CLIENT
+    }
+
     /** What a fault hits. */
     public enum Target {
         LEADER,

@@ -65,6 +65,8 @@ final class PowerCut {
         // Killing flushes nothing, and the firewall keeps it from being noticed.
         scene.supervisor().kill(host);
         if (Testbed.NODES.contains(host)) {
+            // The processes of a real node would not wait for its share.
+            scene.testbed().share(host).resume();
             scene.testbed().killProcessesOn(host);
             scene.testbed().renewBootId(host);
         }

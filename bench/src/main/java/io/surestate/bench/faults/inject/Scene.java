@@ -14,7 +14,7 @@ import java.util.Random;
  * @param target a server, node or job, as its kind asks for
  * @param leader the server that leads before the fault
  */
-public record Scene(Testbed testbed, Tasks tasks, String target, String leader, Random random) {
+public record Scene(Testbed testbed, Tasks tasks, Firewall firewall, String target, String leader, Random random) {
     <T> T pick(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
@@ -25,10 +25,6 @@ public record Scene(Testbed testbed, Tasks tasks, String target, String leader, 
 
     Supervisor supervisor() {
         return testbed.supervisor();
-    }
-
-    Firewall firewall() {
-        return testbed.firewall();
     }
 
     /** Of the server or agent that is the target. */

@@ -9,8 +9,6 @@ import io.surestate.bench.faults.testbed.Uptime;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Endpoint;
 import io.surestate.client.SurestateException;
-import java.util.List;
-import java.util.Random;
 import java.util.function.Consumer;
 
 /**
@@ -31,9 +29,9 @@ final class Session {
     private volatile long acknowledged;
     private volatile long resumed;
 
-    Session(String name, List<Endpoint> servers, Endpoint home, Consumer<Event> history) {
+    Session(String name, ClusterClient client, Endpoint home, Consumer<Event> history) {
         this.name = name;
-        this.client = new ClusterClient(servers, new Random());
+        this.client = client;
         this.home = home;
         this.history = history;
     }

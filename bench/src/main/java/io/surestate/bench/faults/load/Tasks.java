@@ -6,6 +6,7 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.bench.faults.history.Event.TaskRun;
+import io.surestate.bench.faults.testbed.Share;
 import io.surestate.bench.faults.testbed.Shell;
 import io.surestate.bench.faults.testbed.Testbed;
 import io.surestate.bench.faults.testbed.TextFiles;
@@ -23,9 +24,22 @@ import java.util.stream.Stream;
 public final class Tasks {
     static final String SIMULATED = "simulated-";
 
-    /** Arguments: the directory of the marks, the file that ends it, and the most marks that it writes. */
+    /**
+     * Its arguments are the directory of the marks, the file that ends it, and the most marks that it writes. A long task also has a
+     * child that keeps reading from the share, as a data loader does.
+     */
     private static final String PROGRAM = """
             my ($marks, $stop, $left) = @ARGV;
+            my $parent = $$;
+            if (!$left && !fork) {
+                open my $data, '<', 'data' or die $!;
+                while (getppid == $parent) {
+                    open my $again, '<', 'data' or die $!;
+                    open my $read, '>', "$marks.read-$ENV{SURESTATE_NODE}" or die $!;
+                    select undef, undef, undef, 0.5;
+                }
+                exit;
+            }
             open my $out, '>>', "$marks/$ENV{SURESTATE_JOB}.$ENV{SURESTATE_ATTEMPT}.$$" or die $!;
             my $head = "$ENV{SURESTATE_NODE} $ENV{CUDA_VISIBLE_DEVICES}\\n";
             while (1) {
@@ -56,7 +70,7 @@ public final class Tasks {
     /** Jobs that run for the whole campaign: a KEEP and a STOP job on each node, and a STOP job that may move. */
     List<Job> longJobs() {
         List<Job> jobs = new ArrayList<>(List.of(real(GUARDED + "any", 0, List.of())));
-        pinnedJobs().forEach(name -> jobs.add(real(name, 0, List.of("host=" + name.substring(name.indexOf('-') + 1)))));
+        pinnedJobs().forEach(name -> jobs.add(real(name, 0, List.of("host=" + nodeOf(name)))));
         return jobs;
     }
 
@@ -65,6 +79,16 @@ public final class Tasks {
         return Testbed.NODES.stream()
                 .flatMap(node -> Stream.of("keep-" + node, GUARDED + node))
                 .toList();
+    }
+
+    public static String nodeOf(String pinnedJob) {
+        return pinnedJob.substring(pinnedJob.indexOf('-') + 1);
+    }
+
+    /** Returns whether the long tasks of a node have stopped reading from its share. */
+    public boolean waitsForShare(String node) {
+        long read = marks.resolveSibling("marks.read-" + node).toFile().lastModified();
+        return read > 0 && System.currentTimeMillis() - read > 2 * ALIVE_MILLIS;
     }
 
     Job shortJob(String name) {
@@ -106,6 +130,7 @@ public final class Tasks {
                 .setName("main")
                 .setCount(1)
                 .addAllNodeSelector(selector)
+                .setWorkingDir(marksMax == 0 ? Share.ON_NODE : "")
                 .addAllCommand(
                         List.of("perl", "-e", PROGRAM, marks.toString(), stop.toString(), Integer.toString(marksMax)))
                 .getResourcesBuilder()

@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Long tasks, and for each server one client that writes and one that watches. Used by one thread; the clients have their own. */
+/** Long tasks, and for each server clients that write, read and watch. Used by one thread; the clients have their own. */
 public final class Workload {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int SIMULATED_GANG = 10;
@@ -31,7 +32,7 @@ public final class Workload {
     private final StoredState stored;
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     private final List<Session> sessions = new ArrayList<>();
-    private final List<WatchLoop> watches = new ArrayList<>();
+    private final List<WatchLoop> watches = new CopyOnWriteArrayList<>();
     private final List<Thread> writing = new ArrayList<>();
     private final List<Thread> watching = new ArrayList<>();
     private volatile boolean stopping;
@@ -45,7 +46,7 @@ public final class Workload {
     }
 
     /** All nodes must be ready. */
-    public void start(long seed, int simulatedNodes) {
+    public void start(long seed, int simulatedNodes, long writePauseMillis) {
         long revision = api.status().getRevision();
         stored.nodes().forEach(this::learn);
         List<Endpoint> servers = testbed.layout().endpoints();
@@ -54,19 +55,24 @@ public final class Workload {
         history.accept(new Started(
                 seed, simulatedNodes, testbed.layout().timing().lease().toMillis(), revision, watchers));
         for (int server = 0; server < servers.size(); server++) {
-            ClusterClient client = new ClusterClient(servers, new Random());
+            ClusterClient client = newClient();
             client.endpoints().hint(servers.get(server).toString());
             WatchLoop watch = new WatchLoop(watchers.get(server), client, revision, history, this::learn);
             watches.add(watch);
             watching.add(started(watch));
+            String id = Testbed.SERVERS.get(server);
+            Endpoint endpoint = servers.get(server);
+            ServerProbe probe = new ServerProbe(id, () -> client.channel(endpoint), history, () -> stopping);
+            writing.add(started(() -> probe.read(this::newestWatched)));
+            writing.add(started(probe::watch));
         }
-        submitLongJobs(new Session("setup", servers, servers.get(0), history), simulatedNodes);
+        submitLongJobs(new Session("setup", newClient(), servers.get(0), history), simulatedNodes);
         for (int server = 0; server < servers.size(); server++) {
             String name = "c" + (server + 1);
-            Session session = new Session(name, servers, servers.get(server), history);
+            Session session = new Session(name, newClient(), servers.get(server), history);
             sessions.add(session);
-            writing.add(started(
-                    new WriteLoop(name, session, tasks, this::node, new Random(seed + server), () -> stopping)));
+            writing.add(started(new WriteLoop(
+                    name, session, tasks, this::node, new Random(seed + server), writePauseMillis, () -> stopping)));
         }
     }
 
@@ -77,6 +83,14 @@ public final class Workload {
             session.write(Requests.submit(Operation.SIMULATE, job));
         }
         session.client().close();
+    }
+
+    private ClusterClient newClient() {
+        return Api.of(testbed.layout()).client();
+    }
+
+    private long newestWatched() {
+        return watches.stream().mapToLong(WatchLoop::revision).max().orElseThrow();
     }
 
     private void learn(Node node) {

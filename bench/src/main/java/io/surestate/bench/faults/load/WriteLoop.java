@@ -18,7 +18,7 @@ import java.util.function.Function;
  * old requests again. Runs on one thread.
  */
 final class WriteLoop implements Runnable {
-    private static final long PAUSE_MILLIS = 150;
+
     /** Far younger than the ten minutes for which servers keep an outcome. */
     private static final int REPEATABLE_MAX = 100;
 
@@ -27,6 +27,7 @@ final class WriteLoop implements Runnable {
     private final Tasks tasks;
     private final Function<String, Node> nodes;
     private final Random random;
+    private final long pauseMillis;
     private final BooleanSupplier stopping;
     private final List<Request> repeatable = new ArrayList<>();
 
@@ -36,12 +37,14 @@ final class WriteLoop implements Runnable {
             Tasks tasks,
             Function<String, Node> nodes,
             Random random,
+            long pauseMillis,
             BooleanSupplier stopping) {
         this.name = name;
         this.session = session;
         this.tasks = tasks;
         this.nodes = nodes;
         this.random = random;
+        this.pauseMillis = pauseMillis;
         this.stopping = stopping;
     }
 
@@ -103,7 +106,7 @@ final class WriteLoop implements Runnable {
 
     private Answer write(Request request) {
         Answer answer = session.write(request);
-        Uptime.sleep(PAUSE_MILLIS);
+        Uptime.sleep(pauseMillis);
         return answer;
     }
 }

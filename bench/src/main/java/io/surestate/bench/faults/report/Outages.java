@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The outages of the faults that took effect, by kind. Immutable. */
+/** The outages of the single faults that took effect, by kind. Immutable. */
 public final class Outages {
     private final Map<String, List<Long>> millis = new TreeMap<>();
 
     public Outages(List<History> histories) {
         for (History history : histories) {
-            for (Fault fault : history.all(Fault.class)) {
-                if (!fault.evidence().isEmpty()) {
+            for (List<Fault> round : history.rounds()) {
+                Fault fault = round.get(0);
+                if (round.size() == 1 && !fault.evidence().isEmpty()) {
                     millis.computeIfAbsent(fault.kind(), kind -> new ArrayList<>())
                             .add(history.outageMillis(fault.injected(), fault.ended()));
                 }

@@ -1,6 +1,7 @@
 package io.surestate.bench.faults.report;
 
 import io.surestate.bench.faults.check.Checker;
+import io.surestate.bench.faults.history.Event;
 import io.surestate.bench.faults.history.Event.Fault;
 import io.surestate.bench.faults.history.Event.Repeated;
 import io.surestate.bench.faults.history.Event.Started;
@@ -31,6 +32,14 @@ public final class Report {
             correct &= printVerdict(Checker.check(one.getValue()), out);
         }
         Outages outages = new Outages(List.copyOf(histories.values()));
+        if (!outages.kinds().isEmpty()) {
+            printOutages(outages, out);
+        }
+        out.flush();
+        return correct;
+    }
+
+    private static void printOutages(Outages outages, PrintWriter out) {
         out.printf("%n%-24s %6s %9s %10s %10s%n", "KIND", "FAULTS", "MEDIAN s", "LONGEST s", "OVER 10 s");
         for (String kind : outages.kinds()) {
             out.printf(
@@ -43,8 +52,6 @@ public final class Report {
                     outages.countOver(kind, GOAL));
         }
         printAvailability(new Availability(outages, Availability.CAUSES), out);
-        out.flush();
-        return correct;
     }
 
     private static void printAvailability(Availability availability, PrintWriter out) {
@@ -65,14 +72,20 @@ public final class Report {
         List<Fault> faults = history.all(Fault.class);
         return String.format(
                 Locale.ROOT,
-                "seed %d, %d simulated nodes, %d faults (%d more without effect), %d writes, %d repeats, "
+                "seed %d, %d simulated nodes, %d faults (%d more without effect), %d rounds of overlapping faults, "
+                        + "%d writes, %d repeats, %d reads, %d progress marks, "
                         + "%d task processes, %d watched revisions, %d watches compacted",
                 history.first(Started.class).map(Started::seed).orElse(0L),
                 history.first(Started.class).map(Started::simulatedNodes).orElse(0),
                 faults.stream().filter(Fault::counts).count(),
                 faults.stream().filter(fault -> fault.evidence().isEmpty()).count(),
+                history.rounds().stream()
+                        .filter(round -> round.stream().filter(Fault::counts).count() > 1)
+                        .count(),
                 history.all(Write.class).size(),
                 history.all(Repeated.class).size(),
+                history.all(Event.Read.class).size(),
+                history.all(Event.WatchProgress.class).size(),
                 history.all(TaskRun.class).size(),
                 history.all(Watched.class).size(),
                 history.all(WatchCompacted.class).size());

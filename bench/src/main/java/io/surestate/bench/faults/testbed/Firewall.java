@@ -23,9 +23,11 @@ public final class Firewall {
     private static final Pattern COUNTER = Pattern.compile("counter packets (\\d+)");
 
     private final Map<String, Host> hosts;
+    private final String table;
     private final Set<String> filtering = new TreeSet<>();
 
-    Firewall(Map<String, Host> hosts) {
+    Firewall(Map<String, Host> hosts, String table) {
+        this.table = "ip " + table;
         this.hosts = Map.copyOf(hosts);
     }
 
@@ -44,8 +46,8 @@ public final class Firewall {
             filtering.add(receiver);
             nft(
                     receiver,
-                    "add table ip faults; add chain ip faults drops { type filter hook input priority 0; }; "
-                            + "add rule ip faults drops ip saddr { " + addresses + " } " + match + " counter drop");
+                    "add table " + table + "; add chain " + table + " drops { type filter hook input priority 0; }; "
+                            + "add rule " + table + " drops ip saddr { " + addresses + " } " + match + " counter drop");
         }
     }
 
@@ -55,15 +57,15 @@ public final class Firewall {
         drop(List.of(host), others, match);
     }
 
-    /** Removes all rules, and returns how many packets they dropped. */
+    /** Removes its rules, and returns how many packets they dropped. */
     public long clear() {
         long dropped = 0;
         for (String host : filtering) {
-            dropped += COUNTER.matcher(nft(host, "list table ip faults"))
+            dropped += COUNTER.matcher(nft(host, "list table " + table))
                     .results()
                     .mapToLong(counter -> Long.parseLong(counter.group(1)))
                     .sum();
-            nft(host, "delete table ip faults");
+            nft(host, "delete table " + table);
         }
         filtering.clear();
         return dropped;

@@ -66,6 +66,9 @@ public final class Sandbox {
         if (!Files.exists(Path.of("/dev/loop-control"))) {
             missing.add("loop devices");
         }
+        if (!Files.exists(Path.of("/dev/fuse")) || !Files.isDirectory(Path.of("/usr/include/fuse3"))) {
+            missing.add("/dev/fuse and the headers of libfuse (Debian: libfuse3-dev)");
+        }
         List<String> path = List.of(System.getenv().getOrDefault("PATH", "").split(":", -1));
         PROGRAMS.forEach((program, debian) -> {
             if (path.stream().noneMatch(directory -> Files.isExecutable(Path.of(directory, program)))) {

@@ -40,6 +40,12 @@ public final class Supervisor {
         }
     }
 
+    /** Starts a server that is down and has an empty disk, so that it can be added. */
+    public void join(String server) {
+        cluster.joinServer(Testbed.SERVERS.indexOf(server));
+        adopt(server);
+    }
+
     /** SIGKILL, and no restart. Returns the exit code. */
     public int kill(String name) {
         process(name).ifPresent(ProcessHandle::destroyForcibly);

@@ -1,7 +1,10 @@
 package io.surestate.bench.faults.testbed;
 
+import io.surestate.api.Tokens;
 import io.surestate.bench.faults.history.Event;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.config.ServerConfig.ServerAddress;
+import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestHosts;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -23,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three servers and two agents, each with a host, a disk and a wall clock of its own. It needs a {@link Sandbox}, whose
+ * Three servers and two agents, each with a host, a disk, a wall clock and a certificate of its own. It needs a {@link Sandbox}, whose
  * end removes it. Not thread-safe.
  */
 public final class Testbed {
@@ -44,28 +48,38 @@ public final class Testbed {
     private final Path scratch;
     private final ProcessCluster cluster;
     private final Map<String, Host> hosts;
-    private final Firewall firewall;
+
     private final Supervisor supervisor;
     private final Map<String, Disk> disks = new HashMap<>();
     private final Map<String, WallClock> clocks = new HashMap<>();
+    private final Map<String, Share> shares = new HashMap<>();
+    private int firewalls;
 
     /**
      * Starts all processes.
      *
      * @param directory for configuration files, logs and mount points
      * @param scratch for files of no later use
+     * @param distribution has the programs of the servers and agents; empty means this build
      */
-    public Testbed(Path directory, Path scratch, int simulatedNodes, Consumer<Event> history) {
+    public Testbed(
+            Path directory, Path scratch, int simulatedNodes, Optional<Path> distribution, Consumer<Event> history) {
         this.scratch = scratch;
         List<String> names = Stream.concat(SERVERS.stream(), NODES.stream()).toList();
         List<Host> all = TestHosts.open(names.size()).all();
         hosts = names.stream().collect(Collectors.toMap(name -> name, name -> all.get(names.indexOf(name))));
-        cluster = ProcessCluster.of(layout(directory, all));
-        firewall = new Firewall(hosts);
+        // Simulated nodes share one certificate, which authentication would accept for one name only.
+        AuthConfig auth = simulatedNodes > 0 ? null : AuthConfig.withBootstrapToken(Tokens.generate());
+        cluster = ProcessCluster.of(layout(directory, all).secured(auth));
+        distribution.ifPresent(other -> Stream.concat(names.stream(), Stream.of(FLEET))
+                .forEach(name -> cluster.useClassPath(name, other.resolve("lib") + "/*")));
+
         supervisor = new Supervisor(cluster, history);
         Path library = WallClock.compile(scratch);
         hosts.forEach((name, host) -> equip(name, host, library));
         SERVERS.forEach(server -> cluster.bootstrapServer(SERVERS.indexOf(server)));
+        Path fileServer = Share.compile(scratch);
+        NODES.forEach(node -> shares.put(node, new Share(fileServer, node)));
         NODES.forEach(this::startAgent);
         names.forEach(supervisor::adopt);
         if (simulatedNodes > 0) {
@@ -114,10 +128,12 @@ public final class Testbed {
         cluster.addAgentConfig(node, "discovery: {plugins: [\"" + plugin + "\"]}");
         cluster.addAgentConfig(node, "labels: {host: " + node + "}");
         // The machine's cgroups are not the campaign's to change.
-        cluster.addAgentConfig(node, "drivers: {controlGroups: \"OFF\", pinCores: false}");
-        String withBootId = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
-        cluster.useWrapper(
-                node, List.of("sh", "-c", withBootId, renewBootId(node).toString()));
+        cluster.addAgentConfig(
+                node,
+                "drivers: {controlGroups: \"OFF\", pinCores: false, isolateJobs: false, accounts: {admin: root}}");
+        String mounts = "mount --bind %s /proc/sys/kernel/random/boot_id && mount -c --bind %s %s && exec \"$@\""
+                .formatted(renewBootId(node), share(node).mountPoint(), Share.ON_NODE);
+        cluster.useWrapper(node, List.of("sh", "-c", mounts, "sh"));
         cluster.startAgent(node, "0", "1Gi");
     }
 
@@ -162,8 +178,18 @@ public final class Testbed {
         return cluster.layout();
     }
 
-    public Firewall firewall() {
-        return firewall;
+    /** Returns an empty set of rules, which works beside those of other faults. */
+    public Firewall newFirewall() {
+        return new Firewall(hosts, "fault" + ++firewalls);
+    }
+
+    public Share share(String node) {
+        return Objects.requireNonNull(shares.get(node));
+    }
+
+    /** Returns a new client of all servers whose calls hold the campaign up only briefly. */
+    public Api impatientApi() {
+        return new Api(layout().endpoints(), layout().admin(), Duration.ofSeconds(1));
     }
 
     public Supervisor supervisor() {

@@ -86,7 +86,7 @@ class CheckerTest {
     }
 
     private void assertCorrect() {
-        assertThat(verdict().values()).hasSize(6).allMatch(List::isEmpty);
+        assertThat(verdict().values()).hasSize(9).allMatch(List::isEmpty);
     }
 
     private void unwatch(String watcher, long revision) {
@@ -206,7 +206,7 @@ class CheckerTest {
     @Test
     void findsAnOldAttemptThatRunsBesideTheNewOne() {
         events.add(run(2, "n2/0", 50_000, 70_000, true));
-        assertViolated(DEVICES, "device=n2/0");
+        assertViolated("one attempt at a time", "device=n2/0");
     }
 
     @Test
@@ -334,5 +334,43 @@ class CheckerTest {
             events.forEach(history);
         }
         assertThat(Checker.check(HistoryFile.read(file))).isEqualTo(verdict());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2010, 0, 2, '', ''",
+        "2011, 0, 3, 3-0, ''",
+        "2011, 0, 2, '', older than revision 3",
+        "9000, 2, 2, '', ''",
+        "1000, 3, 2, '', older than revision 3",
+        "2011, 0, 3, '', the ledger had [3-0]",
+        "3011, 0, 4, 3-0, the ledger had []"
+    })
+    void findsAReadThatIsOlderThanItClaims(long sent, long minRevision, long revision, String id, String violation) {
+        events.add(new Event.Read(
+                "s1", sent, sent + 1, minRevision, revision, "n1", id.isEmpty() ? List.of() : List.of(id)));
+
+        if (violation.isEmpty()) {
+            assertCorrect();
+        } else {
+            assertViolated("reads fresh", violation);
+        }
+    }
+
+    @Test
+    void findsAReadThatGoesBackBehindAnother() {
+        events.add(new Event.Read("s1", 4_000, 4_010, 0, 6, "n1", List.of()));
+        events.add(new Event.Read("s2", 4_020, 4_030, 0, 5, "n1", List.of()));
+
+        assertViolated("reads fresh", "older than revision 6");
+    }
+
+    @Test
+    void findsAWatchThatMarksProgressWhileItIsBlind() {
+        events.add(new Event.WatchProgress("s1", 8_010, 3));
+        assertCorrect();
+
+        events.add(new Event.WatchProgress("s1", 8_011, 3));
+        assertViolated("watches fresh", "blind to revision 4");
     }
 }
