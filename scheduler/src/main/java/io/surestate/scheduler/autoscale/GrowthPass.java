@@ -1,6 +1,7 @@
 package io.surestate.scheduler.autoscale;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.JobClasses;
 import io.surestate.api.NodePools;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
@@ -38,6 +39,7 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.query.JobClassLookup;
 import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -201,12 +203,29 @@ final class GrowthPass {
         }
     }
 
+    /** A job that names several partitions gets the nodes of the first in which it fits. */
     private void place(Job job, Set<String> excluded) {
-        QuotaAccounts accounts = rules.accounts(job);
-        if (quota.violation(accounts, accounts.counted(JobFacts.request(state, meter, job.getSpec()), 0, 1))
-                .isPresent()) {
-            return;
+        List<Job> choices = new ArrayList<>(List.of(job));
+        choices.addAll(JobClasses.alternatives(job, JobClassLookup.all(state)));
+        choices.removeIf(this::exceedsQuota);
+        for (Job choice : choices) {
+            if (tryPlace(choice, excluded)) {
+                return;
+            }
         }
+        if (!choices.isEmpty()) {
+            unplaced.add(choices.get(0));
+            lackingNodes.add(choices.get(0));
+        }
+    }
+
+    private boolean exceedsQuota(Job job) {
+        QuotaAccounts accounts = rules.accounts(job);
+        return quota.violation(accounts, accounts.counted(JobFacts.request(state, meter, job.getSpec()), 0, 1))
+                .isPresent();
+    }
+
+    private boolean tryPlace(Job job, Set<String> excluded) {
         Restrictions restrictions = restrictions(job, excluded);
         Request request = new Request(
                 job.getTenant(),
@@ -221,10 +240,8 @@ final class GrowthPass {
                             first -> state.domains().isEmpty()
                                     ? Optional.empty()
                                     : scheduler.shortage(gang(job), scope(job, restrictions)))
-                    .ifPresent(shortage -> shortages.put(job.getUid(), shortage));
-            unplaced.add(job);
-            lackingNodes.add(job);
-            return;
+                    .ifPresent(shortage -> shortages.putIfAbsent(job.getUid(), shortage));
+            return false;
         }
         Set<String> nodes = new TreeSet<>();
         found.get().getPlacementsList().forEach(task -> nodes.add(task.getNode()));
@@ -237,6 +254,7 @@ final class GrowthPass {
             withoutUntouched.clear();
         }
         head = head.filter(reservation -> !reservation.job().getUid().equals(job.getUid()));
+        return true;
     }
 
     private Restrictions restrictions(Job job, Set<String> excluded) {

@@ -90,6 +90,9 @@ public final class ClassAdmission {
         if (partitions.size() > 1 && state.meta().getFeatureLevel() >= FeatureLevels.CLASS_CHOICES) {
             partitions.forEach(one -> spec.addClassChoices(one.getName()));
         }
+        if (new LateSizeCheck(state).awaitsHardware(classed.build())) {
+            classed.getStatusBuilder().setSizeUnchecked(true);
+        }
         return classed.build();
     }
 

@@ -254,6 +254,9 @@ public final class FeatureLevels {
     /** An allocated device that vanishes from its node still counts against quotas. */
     public static final int VANISHED_DEVICES = 12;
 
+    /** A job that was accepted before the hardware of a node pool was known is checked against its classes afterwards. */
+    public static final int LATE_SIZE_CHECKS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

@@ -133,6 +133,9 @@ public final class SubmitJobHandler {
         if (request.hasLogin() && txn.hasLevel(FeatureLevels.MEMBERS)) {
             edit.job().setLogin(request.getLogin());
         }
+        if (request.getStatus().getSizeUnchecked() && txn.hasLevel(FeatureLevels.LATE_SIZE_CHECKS)) {
+            edit.status().setSizeUnchecked(true);
+        }
         edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
         if (request.getSpec().hasDependencies()) {
             edit.waitFor(LiveJobs.pin(

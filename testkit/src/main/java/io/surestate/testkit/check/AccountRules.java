@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -118,7 +117,7 @@ public final class AccountRules {
                 .forEach(sum -> reported.put(
                         sum.getKey().getTenant() + "/" + sum.getKey().getUser(),
                         (double) sum.getAmounts().getCpuMillisHeld()));
-        return differs("sums", reported, window, job -> true, job -> job.getTenant() + "/" + JobFilters.owner(job));
+        return differs("sums", reported, window, job -> job.getTenant() + "/" + JobFilters.owner(job));
     }
 
     private Optional<String> usage(StateView view, TelemetryCache telemetry, Window window) {
@@ -131,22 +130,14 @@ public final class AccountRules {
                     .forEach(job -> reported.merge(job.getUid(), 1_000 * job.getCpuSecondsHeld(), Double::sum));
             token = page.getPage().getNextPageToken();
         } while (!token.isEmpty());
-        // A leader whose clock was ahead may have dated a job after the window, which is then not listed.
-        return differs(
-                "usage of the jobs", reported, window, job -> job.getCreatedMillis() <= window.end(), Job::getUid);
+        return differs("usage of the jobs", reported, window, Job::getUid);
     }
 
     /** Compares the time for which cores were held. Each allocation may be rounded by a millisecond at either end. */
     private Optional<String> differs(
-            String what,
-            Map<String, Double> reported,
-            Window window,
-            Predicate<Job> listed,
-            Function<Job, String> key) {
+            String what, Map<String, Double> reported, Window window, Function<Job, String> key) {
         Map<String, Double> rest = new TreeMap<>(reported);
-        List<AccountModel.Held> all = model.held(window.now()).stream()
-                .filter(held -> listed.test(held.job()))
-                .toList();
+        List<AccountModel.Held> all = model.held(window.now());
         for (AccountModel.Held held : all) {
             double cores = held.allocation().getClaim().getCoresList().stream()
                             .mapToLong(CoreShare::getMilli)

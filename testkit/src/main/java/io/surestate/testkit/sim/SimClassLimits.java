@@ -5,6 +5,7 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.scheduler.DefaultScheduler;
@@ -20,10 +21,12 @@ import java.util.Random;
 
 /**
  * Keeps two partitions with fixed limits, of which one gives whole nodes. Jobs enter them through the real admission, so each that it
- * accepts must also start. Not thread-safe.
+ * accepts must also start, unless the first boot of the pool shows that it is too large. Not thread-safe.
  */
 final class SimClassLimits {
     private static final List<String> NAMED = List.of("shared", "whole", "shared,whole", "whole,shared");
+    private static final int SHARED_CORES = 5;
+    private static final int WHOLE_CORES = 14;
     private static final int PAUSE_MILLIS = 2_000;
 
     private final SimWorld world;
@@ -41,8 +44,8 @@ final class SimClassLimits {
                         .ask(
                                 Envelope.newBuilder()
                                         .setPutResources(PutResources.newBuilder()
-                                                .addResources(declared("shared", false, 5))
-                                                .addResources(declared("whole", true, 14))),
+                                                .addResources(declared("shared", false, SHARED_CORES))
+                                                .addResources(declared("whole", true, WHOLE_CORES))),
                                 done -> {});
             }
         });
@@ -77,16 +80,35 @@ final class SimClassLimits {
         spec.getGroupsBuilder(0).setExclusive(random.nextInt(3) == 0);
         try {
             Job admitted = ClassAdmission.admit(state, classed.build());
-            if (!Feasibility.isHardwareKnown(state, admitted.getSpec())) {
-                // The leader would accept it unchecked, which promises no start.
-                return job;
-            }
             boolean accepted = feasibility.refusal(state, admitted).isEmpty();
             world.events().count(accepted ? "class-accepted" : "class-infeasible");
             return accepted ? admitted : job;
         } catch (ClassRefusal refused) {
             world.events().count("class-refused");
             return job;
+        }
+    }
+
+    /** Checks that a finished job was cancelled for its size only if it is too large for each of its partitions. */
+    static void checkEnd(SimWorld world, Job job) {
+        if (job.getStatus().getReason().matches(".* of class (shared|whole)\\).*")) {
+            world.events().count("class-refused-late");
+            for (String partition : JobClasses.named(job.getSpec()).split(",", -1)) {
+                boolean whole = partition.equals("whole");
+                long millicores = 0;
+                for (TaskGroup group : job.getSpec().getGroupsList()) {
+                    long ofTask =
+                            whole || JobClasses.asStated(group.toBuilder()).getExclusive()
+                                    ? 1_000L * world.settings().coresPerAgent()
+                                    : group.getResources().getCpuMillicores();
+                    millicores += ofTask * (group.getCount() + group.getSpares());
+                }
+                world.invariants()
+                        .expect(
+                                millicores > 1_000L * (whole ? WHOLE_CORES : SHARED_CORES),
+                                "job " + job.getName() + " fits " + partition + ", and was cancelled: "
+                                        + job.getStatus().getReason());
+            }
         }
     }
 }

@@ -339,6 +339,7 @@ final class SimInvariants {
             for (Map.Entry<String, Job> submitted : history.submitted().entrySet()) {
                 Optional<Job> job = view.history().job(submitted.getKey());
                 expect(job.isPresent(), "job " + submitted.getKey() + " is not in the history of " + server.id());
+                job.ifPresent(over -> SimClassLimits.checkEnd(world, over));
                 job.ifPresent(over -> expect(
                         SimJobs.mayEnd(over, over.getStatus().getPhase()) || history.cancelled(over.getUid()),
                         "job " + over.getName() + " ended " + over.getStatus() + ", expected " + SimJobs.end(over)));

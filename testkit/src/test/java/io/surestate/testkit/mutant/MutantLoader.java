@@ -17,6 +17,13 @@ final class MutantLoader extends ClassLoader {
         this.changed = Map.copyOf(changed);
     }
 
+    Trial create(Class<? extends Trial> trial) throws ReflectiveOperationException {
+        return loadClass(trial.getName())
+                .asSubclass(Trial.class)
+                .getConstructor()
+                .newInstance();
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         boolean shared =

@@ -6,7 +6,6 @@ import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The simulation finds each defect: one of them in every build and all in the long one, with the seed that is pinned to it. With
+ * The simulation finds each defect: one of them in every build and all in the long one, with the seed or scenario that is pinned to it. With
  * {@code -Dmutants} the first seed that finds each is looked for and printed.
  */
 class MutantTest {
@@ -24,14 +23,6 @@ class MutantTest {
 
     static Stream<Mutant> mutants() {
         return Mutants.all().stream().filter(mutant -> mutant.name().contains(System.getProperty("mutant", "")));
-    }
-
-    private static Trial trial(MutantLoader loader) {
-        return ServiceLoader.load(Trial.class, loader).findFirst().orElseThrow();
-    }
-
-    private static Trial trial(Mutant mutant) {
-        return trial(new MutantLoader(new MutantCompiler().compile(mutant), MutantTest.class.getClassLoader()));
     }
 
     @ParameterizedTest
@@ -45,29 +36,34 @@ class MutantTest {
 
     @Test
     @Tag("simulation")
-    void aDefectIsFoundByItsSeed() {
+    void aDefectIsFoundByItsSeed() throws ReflectiveOperationException {
         isFoundByItsSeed(Mutants.all().get(0));
     }
 
     @Tag("simulation")
     @ParameterizedTest
     @MethodSource("mutants")
-    void isFoundByItsSeed(Mutant mutant) {
-        assertThat(trial(mutant).run(mutant.seed())).isNotEmpty();
+    void isFoundByItsSeed(Mutant mutant) throws ReflectiveOperationException {
+        assertThat(mutant.load().run(mutant.seed())).isNotEmpty();
     }
 
     @Test
     @Tag("simulation")
-    void withoutADefectNothingIsFound() {
+    void withoutADefectNothingIsFound() throws ReflectiveOperationException {
         MutantLoader same = new MutantLoader(Map.of(), MutantTest.class.getClassLoader());
-        assertThat(trial(same).run(2)).isEmpty();
+        assertThat(same.create(SeedTrial.class).run(2)).isEmpty();
+    }
+
+    @Test
+    void withoutADefectTheScenarioFindsNothing() {
+        assertThat(new StaleMoveTrial().run(0)).isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("mutants")
     @EnabledIfSystemProperty(named = "mutants", matches = ".*")
-    void isFoundWithinAThousandSeeds(Mutant mutant) {
-        Trial trial = trial(mutant);
+    void isFoundWithinAThousandSeeds(Mutant mutant) throws ReflectiveOperationException {
+        Trial trial = mutant.load();
         String found = LongStream.rangeClosed(1, SEEDS_MAX)
                 .mapToObj(seed -> seed + ": " + trial.run(seed))
                 .filter(line -> !line.endsWith(": "))

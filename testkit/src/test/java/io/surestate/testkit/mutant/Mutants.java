@@ -143,7 +143,8 @@ final class Mutants {
                                         "if (node.ready() && node.schedulable() && !node.ready()) {"))),
                 new Mutant(
                         "a gang that moves is promised places that are taken",
-                        10,
+                        StaleMoveTrial.class,
+                        0,
                         List.of(
                                 ENTRY_TAKES_ALL,
                                 core(

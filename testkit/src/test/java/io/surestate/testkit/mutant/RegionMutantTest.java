@@ -48,16 +48,13 @@ class RegionMutantTest {
     }
 
     private static Mutant mutant(String name, Edit edit) {
-        return new Mutant(name, 0, List.of(edit));
+        return new Mutant(name, RegionTrial.class, 0, List.of(edit));
     }
 
     @ParameterizedTest
     @MethodSource("mutants")
     void isFound(Mutant mutant) throws ReflectiveOperationException {
-        MutantLoader loader = new MutantLoader(
-                new MutantCompiler().compile(mutant), getClass().getClassLoader());
-        Trial trial = (Trial)
-                loader.loadClass(RegionTrial.class.getName()).getConstructor().newInstance();
+        Trial trial = mutant.load();
 
         assertThat(LongStream.rangeClosed(1, SEEDS_MAX)
                         .mapToObj(trial::run)

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs one seed and answers with what did not hold; empty = everything did. Found as a service, so that any class loader can have its own. */
+/** Runs one seed and answers with what did not hold; empty = everything did. */
 public final class SeedTrial implements Trial {
     private static final int LOOKS_MAX = 5;
 

@@ -143,8 +143,8 @@ public final class Feasibility {
                                         + "; or --allow-future")));
     }
 
-    /** Returns whether a job is checked at all. It is not before any node is known, nor while a pool has yet to learn what the job depends on. */
-    public static boolean isHardwareKnown(ClusterState state, JobSpec spec) {
+    /** Not before any node is, nor while a pool that the job may use has yet to learn what the job depends on. */
+    private static boolean isHardwareKnown(ClusterState state, JobSpec spec) {
         Set<String> startable = PoolMembers.startable(state);
         ExpectedNodes expected = new ExpectedNodes(state);
         return (!startable.isEmpty() || state.nodes().stream().anyMatch(NodeEntry::registered))

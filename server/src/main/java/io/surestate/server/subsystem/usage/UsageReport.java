@@ -15,6 +15,7 @@ import io.surestate.server.subsystem.sums.Tally;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.search.JobSearch;
+import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -52,7 +53,8 @@ public final class UsageReport {
     public ListUsageResponse page(String tenant, String before, int size) {
         ListUsageResponse.Builder reply = ListUsageResponse.newBuilder()
                 .setIncomplete(RecordWindows.mayBeIncomplete(view, startMillis, endMillis, nowMillis));
-        JobSearch search = RecordWindows.jobsOf(view, tenant, startMillis, endMillis, before);
+        JobSearch search =
+                RecordWindows.jobsOf(view, tenant, startMillis, 0, before.isEmpty() ? Ids.after(newestId()) : before);
         int jobs = 0;
         while (!search.hasEnded()
                 && jobs < size
@@ -70,6 +72,27 @@ public final class UsageReport {
             reply.getPageBuilder().setNextPageToken(search.reached());
         }
         return reply.build();
+    }
+
+    /**
+     * Returns the id of the last job or allocation that began by the end of the window. A clock that was ahead may have dated a job after
+     * the window in which it ran, but its uid is still less than the ids of its allocations.
+     */
+    private String newestId() {
+        NavigableSet<String> ids = new TreeSet<>(List.of(Ids.of(1, 0)));
+        JobSearch dated = RecordWindows.jobsOf(view, "", startMillis, endMillis, "");
+        Optional<Job> newest = Optional.empty();
+        while (newest.isEmpty() && !dated.hasEnded()) {
+            newest = dated.step();
+        }
+        newest.map(Job::getUid).ifPresent(ids::add);
+        view.history().visitAllocations(new IndexRows.Period(0, endMillis), change -> {
+            if (change.getChangedMillis() <= endMillis) {
+                ids.add(change.getId());
+            }
+            return change.getChangedMillis() > endMillis;
+        });
+        return ids.last();
     }
 
     /** Returns the jobs that finished before the window but still held resources in it, as one does that is cancelled by force. */
@@ -93,7 +116,7 @@ public final class UsageReport {
 
     private void add(ListUsageResponse.Builder reply, Job job) {
         usage(job).ifPresent(reply::addJobs);
-        if (JobGates.isRemote(job)) {
+        if (JobGates.isRemote(job) && job.getCreatedMillis() <= endMillis) {
             reply.addRemoteJobsBuilder()
                     .setUid(job.getUid())
                     .setName(job.getName())

@@ -90,4 +90,16 @@ class UsageReportTest {
 
         assertThat(page("", 10, "").getIncomplete()).isTrue();
     }
+
+    @Test
+    void listsAJobThatAFastClockHasDatedAfterTheWindowInWhichItRan() {
+        cluster.server.jumpWall(600_000);
+        leader.submit("a", "early", 9);
+        cluster.server.jumpWall(-600_000);
+        cluster.gpuNode("n2", 8, "H100").advanceSeconds(10);
+        assertThat(last(5, "")).extracting(JobUsage::getDeviceSecondsHeld).containsExactly(90.0);
+
+        cluster.succeed("early");
+        assertThat(last(5, "")).extracting(JobUsage::getDeviceSecondsHeld).containsExactly(90.0);
+    }
 }

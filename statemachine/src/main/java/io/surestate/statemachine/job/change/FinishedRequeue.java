@@ -102,6 +102,7 @@ final class FinishedRequeue {
         JobEdit edit = new JobEdit(txn, job);
         edit.job().setGeneration(job.getGeneration() + 1);
         CheckpointCommits.rebase(edit.status());
+        SizeChecks.request(txn, edit);
         edit.transition(JobTransition.REQUEUE_FINISHED)
                 .setDeferred(job.getSpec().getNotBeforeMillis() > txn.timestampMillis())
                 .clearStartedMillis()

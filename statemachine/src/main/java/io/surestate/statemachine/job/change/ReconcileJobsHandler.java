@@ -70,6 +70,8 @@ public final class ReconcileJobsHandler {
                     txn,
                     doomed.build(),
                     CancelJob.newBuilder().setReason(found.getUnsatisfiable()).build());
+        } else if (found.hasSizeRefusal() && job.getStatus().getSizeUnchecked() && isCurrent(txn, job, found)) {
+            SizeChecks.complete(txn, job, found.getSizeRefusal());
         } else if (found.getCreateElementsCount() > 0 && job.getStatus().hasArray()) {
             ArrayThrottle.admit(txn, job, found.getCreateElementsList());
             JobArrays.createElements(txn, LiveJobs.entry(txn, job).job(), found.getCreateElementsList());

@@ -52,6 +52,9 @@ record StartConditions(StateTransaction txn, JobPatch changes) {
         if (changes.hasJobClass() && txn.hasLevel(FeatureLevels.CLASS_CHOICES)) {
             edit.job().getSpecBuilder().clearClassChoices().addAllClassChoices(changes.getClassChoicesList());
         }
+        if (changes.hasJobClass()) {
+            SizeChecks.request(txn, edit);
+        }
         setTimes(edit);
         if (changes.hasDependencies()) {
             setDependencies(edit);

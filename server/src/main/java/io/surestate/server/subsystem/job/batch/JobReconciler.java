@@ -6,6 +6,7 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.JobReconciliation;
+import io.surestate.scheduler.jobclass.LateSizeCheck;
 import io.surestate.server.api.request.ObjectShares;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -32,14 +33,18 @@ final class JobReconciler {
     /** Elements of one array that get a place in one command. */
     private static final int ADMITTED_MAX = 256;
 
+    private static final long SIZE_CHECK_MILLIS = 5_000;
+
     private final Map<String, Long> wakeUps = new HashMap<>();
     private final StateView view;
+    private final LateSizeCheck sizes;
     private final long nowMillis;
     private long freeBytes;
 
     /** @param stateBytesMax beyond this, an array has only one live element at a time */
     JobReconciler(StateView view, long nowMillis, long stateBytesMax) {
         this.view = view;
+        this.sizes = new LateSizeCheck(view.state());
         this.nowMillis = nowMillis;
         this.freeBytes = stateBytesMax - view.state().heapBytes();
     }
@@ -51,18 +56,38 @@ final class JobReconciler {
         }
         JobReconciliation.Builder found = JobReconciliation.newBuilder();
         boolean resolved = checkDependencies(job, found);
+        if (job.getStatus().getSizeUnchecked()) {
+            checkSize(job, found);
+        }
         if (job.getStatus().hasArray()) {
             nextElements(job).forEach(found::addCreateElements);
         }
         boolean due = JobTimers.of(job, view.state().meta()).earliest() <= nowMillis;
-        return due || resolved || found.getCreateElementsCount() > 0
+        return due || resolved || found.hasSizeRefusal() || found.getCreateElementsCount() > 0
                 ? Optional.of(found.setJobUid(job.getUid()).build())
                 : Optional.empty();
     }
 
-    /** When to look at each of these jobs again, by uid and in cluster time: the delay of a dependency then ends. */
+    /** When to look at each of these jobs again, by uid and in cluster time: the delay of a dependency then ends, or a pool may have booted. */
     Map<String, Long> wakeUps() {
         return Map.copyOf(wakeUps);
+    }
+
+    /** A job that has started needs no check, and the refusal of an array waits for its running elements. */
+    private void checkSize(Job job, JobReconciliation.Builder found) {
+        Optional<String> refusal = Optional.of("");
+        if (JobTimers.hasYetToStart(job)) {
+            refusal = sizes.awaitsHardware(job)
+                    ? Optional.empty()
+                    : Optional.of(sizes.refusal(job).orElse(""));
+        }
+        refusal.filter(text -> text.isEmpty()
+                        || view.state().elements(job).stream()
+                                .map(JobEntry::job)
+                                .allMatch(JobTimers::hasYetToStart))
+                .ifPresentOrElse(
+                        text -> found.setGeneration(job.getGeneration()).setSizeRefusal(text),
+                        () -> wakeUps.merge(job.getUid(), nowMillis + SIZE_CHECK_MILLIS, Math::min));
     }
 
     /** Returns whether apply has to act on the findings. */

@@ -44,7 +44,9 @@ final class ReconcileQueue {
             dependents.subMap(uid + "_0", uid + "_:").values().forEach(ready::addAll);
         }
         long due = JobTimers.of(job, meta).earliest();
-        boolean waits = job.getStatus().hasWaitingFor() || job.getStatus().hasArray();
+        boolean waits = job.getStatus().hasWaitingFor()
+                || job.getStatus().hasArray()
+                || job.getStatus().getSizeUnchecked();
         if (job.getStatus().getFinishedMillis() == 0 && (waits || due != JobTimers.NEVER)) {
             register(new Triggers(
                     uid,
