@@ -10,6 +10,7 @@ import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.ListHistoryRequest;
 import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListJobEventsRequest;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -102,5 +103,19 @@ class ExportTest {
         CommandRun run = CommandRun.of(cluster, "export", "--since", "1h");
         assertThat(run.code()).isZero();
         assertThat(run.err()).contains("not exported");
+    }
+
+    @Test
+    void goesOnWithoutAJobThatIsPurgedMeanwhile() {
+        allocationsWithoutAJob();
+        cluster.jobs.add(
+                GetJobResponse.newBuilder().setJob(Samples.finishedJob()).build());
+        cluster.replies.put(ListJobEventsRequest.class, FakeCluster.refusal(ErrorCode.ERROR_CODE_NOT_FOUND, "job"));
+
+        CommandRun run = CommandRun.of(cluster, "export");
+
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.out()).startsWith("{\"allocation\":");
+        assertThat(run.err()).contains("lacks at least 1 job that the cluster purged");
     }
 }

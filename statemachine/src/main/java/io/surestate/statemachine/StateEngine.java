@@ -8,7 +8,7 @@ import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.statemachine.cluster.Restore;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryIndex;
-import io.surestate.statemachine.history.StoredHistory;
+import io.surestate.statemachine.history.HistoryViews;
 import io.surestate.statemachine.row.ChangeApplier;
 import io.surestate.statemachine.row.OutcomeRows;
 import io.surestate.statemachine.row.StateRows;
@@ -45,6 +45,7 @@ public final class StateEngine implements AutoCloseable {
     private final Core core;
     private final ChangeApplier applier;
     private final HistoryIndex index;
+    private final HistoryViews history;
     private final EntryCheck check;
     private volatile Published published;
 
@@ -56,6 +57,7 @@ public final class StateEngine implements AutoCloseable {
         this.core = core;
         this.applier = stored.applier();
         this.index = HistoryIndex.open(store, stored.state().revision());
+        this.history = new HistoryViews(store, index);
         this.check = check;
         this.published = new Published(viewOf(stored.state()), DigestLog.of(stored.digests()));
     }
@@ -115,6 +117,7 @@ public final class StateEngine implements AutoCloseable {
             ByteString digest = applier.apply(state, decision.next(), decision.changes(), batch);
             index.apply(decision.changes(), batch);
             state = decision.next();
+            history.beforeWrite(decision.changes(), state.meta().getTimeMillis());
             digests = digests.plus(state.revision(), digest);
             applied.add(new AppliedEntry(state.revision(), state.meta().getTimeMillis(), outcomes, decision.changes()));
         }
@@ -218,12 +221,7 @@ public final class StateEngine implements AutoCloseable {
     }
 
     private StateView viewOf(ClusterState state) {
-        return new StateView(
-                state,
-                new StoredHistory(
-                        store, index, state.revision(), uid -> state.job(uid).isPresent()),
-                state.revision(),
-                state.term());
+        return new StateView(state, history.of(state), state.revision(), state.term());
     }
 
     private static AppliedEntry skipped(ClusterState state, CommittedEntry entry) {

@@ -341,6 +341,11 @@ class StateEngineTest {
         }
 
         @Override
+        public ReadSnapshot snapshot() {
+            return store.snapshot();
+        }
+
+        @Override
         public void write(StoreBatch batch) {
             store.write(batch);
         }

@@ -2,7 +2,9 @@ package io.surestate.cli.ledger;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.Message;
+import io.surestate.api.Words;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -15,6 +17,7 @@ import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.cli.job.JobEvents;
 import io.surestate.cli.job.JobGet;
+import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
@@ -87,10 +90,31 @@ public final class Export extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    private static void export(Session session, ListJobsRequest request, Printer printer) {
+    private void export(Session session, ListJobsRequest request, Printer printer) {
+        int purged = 0;
+        boolean continued = false;
         for (ListJobsResponse reply : new JobPages(session, request)) {
-            reply.getJobsList().forEach(job -> printer.next(whole(session, job), job::getUid));
+            for (Job job : reply.getJobsList()) {
+                try {
+                    printer.next(whole(session, job), job::getUid);
+                } catch (SurestateException refused) {
+                    if (refused.code() != ErrorCode.ERROR_CODE_NOT_FOUND) {
+                        throw refused;
+                    }
+                    purged++;
+                }
+            }
+            continued |= reply.getPage().getContinued();
             session.forgetReplies();
+        }
+        if (purged > 0) {
+            context.err()
+                    .println("The export lacks at least " + Words.counted(purged, "job")
+                            + " that the cluster purged meanwhile.");
+        } else if (continued
+                && session.status().getMeta().getHistoryMarks().getPurgedMillis()
+                        > request.getFilter().getStartMillis()) {
+            context.err().println("The export may lack jobs that the cluster purged meanwhile.");
         }
     }
 
@@ -109,10 +133,11 @@ public final class Export extends ClusterCommand {
                         .setTenant(job.getTenant())
                         .setJob(job.getUid())
                         .build());
-        List<JobEvent> events = JobEvents.events(session, job.getTenant(), job.getUid());
         ListHistoryRequest ofJob =
                 ListHistoryRequest.newBuilder().setJobUid(job.getUid()).build();
         List<Allocation> changes = LedgerHistory.changes(session, ofJob, new Owners());
+        // A purged job has no allocations, and only this last request fails for it.
+        List<JobEvent> events = JobEvents.events(session, job.getTenant(), job.getUid());
         return new Resource(job.getUid(), (writer, out) -> {
             JobGet.fields(found, writer, out);
             list("events", events, writer, out);

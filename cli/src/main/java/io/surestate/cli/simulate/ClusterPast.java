@@ -89,7 +89,8 @@ final class ClusterPast {
             page.getJobsList().forEach(trace::add);
             session.forgetReplies();
         }
-        return recording(trace, meta.getHistoryMarks().getPurgedMillis(), nowMillis);
+        // Jobs may have been purged while the list was read.
+        return recording(trace, session.status().getMeta().getHistoryMarks().getPurgedMillis(), nowMillis);
     }
 
     Recording jobsIn(Path export) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.v1.ArrayStatus;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
@@ -36,6 +38,7 @@ class SacctTest {
     private final GetJobResponse.Builder job = Samples.ended(JobPhase.JOB_PHASE_FAILED, "").toBuilder();
     private final ListJobEventsResponse.Builder events = ListJobEventsResponse.newBuilder();
     private final ListHistoryResponse.Builder history = ListHistoryResponse.newBuilder();
+    private boolean purged;
 
     @AfterEach
     void end() {
@@ -48,7 +51,9 @@ class SacctTest {
 
     private CommandRun run(String options) {
         cluster.jobs.add(job.build());
-        cluster.replies.put(ListJobEventsRequest.class, events.build());
+        cluster.replies.put(
+                ListJobEventsRequest.class,
+                purged ? FakeCluster.refusal(ErrorCode.ERROR_CODE_NOT_FOUND, "job") : events.build());
         cluster.replies.put(ListHistoryRequest.class, history.build());
         String line = Pattern.compile("@([0-9]+)")
                 .matcher(options)
@@ -323,5 +328,36 @@ class SacctTest {
 
         assertThat(sacct("-j 31 --array -s CA -S @9 -E @11 -o JobID")).isEqualTo("31_2");
         assertThat(sacct("-j 31 -s CA -S @19 -E @21 -o JobID")).isEqualTo("31_[2-4]");
+    }
+
+    private void purge() {
+        purged = true;
+        GetStatusResponse.Builder status = GetStatusResponse.newBuilder();
+        status.getMetaBuilder()
+                .getHistoryMarksBuilder()
+                .setPurgedId(job.getJob().getUid())
+                .setPurgedMillis(at(65));
+        cluster.alsoInStatus = status.build();
+    }
+
+    @Test
+    void printsAJobThatIsPurgedBeforeItsEventsAreRead() {
+        job.getJobBuilder().getStatusBuilder().setAttempt(2);
+        purge();
+
+        CommandRun run = run("-j 31 -o JobID,State");
+
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.out()).isEqualTo("31|FAILED\n");
+        assertThat(run.err()).contains("job 31 was purged meanwhile");
+    }
+
+    @Test
+    void warnsOfAnArrayThatHasOutlastedItsElements() {
+        job.getJobBuilder().getSpecBuilder().getArrayBuilder().setIndices("0-1");
+        job.getJobBuilder().getStatusBuilder().getArrayBuilder().setFailed(2);
+        purge();
+
+        assertThat(run("-j 31").err()).contains("job 31 was purged in part");
     }
 }

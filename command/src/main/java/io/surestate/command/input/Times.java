@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -107,15 +108,40 @@ public final class Times {
 
     /** Parses a point in time, where a time of day means its next occurrence. */
     public static long futureMillis(String option, String text, ZonedDateTime now) {
-        return millis(option, text, now, true);
+        return millis(option, text, now, true, local -> resolve(option, text, local, now.getZone()));
     }
 
-    /** Parses a point in time, where a time of day means today's. */
+    /** Parses a point in time, where a time of day means today's. A local time that occurs twice means the first. */
     public static long pastMillis(String option, String text, ZonedDateTime now) {
-        return millis(option, text, now, false);
+        return millis(
+                option,
+                text,
+                now,
+                false,
+                local -> existing(local, now.getZone()).toInstant().toEpochMilli());
     }
 
-    private static long millis(String option, String text, ZonedDateTime now, boolean future) {
+    /** Works like {@link #pastMillis} for the end of a search, where a local time that occurs twice means the second. */
+    public static long latestPastMillis(String option, String text, ZonedDateTime now) {
+        return millis(
+                option,
+                text,
+                now,
+                false,
+                local -> existing(local, now.getZone())
+                        .withLaterOffsetAtOverlap()
+                        .toInstant()
+                        .toEpochMilli());
+    }
+
+    /** A local time that the clocks skip means the moment at which they jump. */
+    private static ZonedDateTime existing(LocalDateTime local, ZoneId zone) {
+        ZoneOffsetTransition change = zone.getRules().getTransition(local);
+        return change != null && change.isGap() ? change.getInstant().atZone(zone) : local.atZone(zone);
+    }
+
+    private static long millis(
+            String option, String text, ZonedDateTime now, boolean future, ToLongFunction<LocalDateTime> inZone) {
         String lower = text.strip()
                 .toLowerCase(Locale.ROOT)
                 // Slurm also takes a dash between date and time.
@@ -131,7 +157,7 @@ public final class Times {
             if (lower.matches(".*:.*(z|[+-][0-9:]+)")) {
                 return OffsetDateTime.parse(lower.replace(' ', 't')).toInstant().toEpochMilli();
             }
-            return resolve(option, text, local(lower, now.toLocalDateTime(), future), now.getZone());
+            return inZone.applyAsLong(local(lower, now.toLocalDateTime(), future));
         } catch (DateTimeException | IllegalArgumentException | ArithmeticException malformed) {
             throw Values.bad(
                     option, text, "a time such as 2027-03-01T08:00, 2027-03-01T08:00+01:00, 16:00, tomorrow or now+2h");

@@ -54,6 +54,7 @@ public final class JobLookup {
     /** These listed jobs have started, and their tasks have not been read. */
     private final Set<String> withUnreadTasks = new LinkedHashSet<>();
 
+    private final Set<String> vanished = new LinkedHashSet<>();
     private final ListJobsRequest.Builder lists = ListJobsRequest.newBuilder().setSummary(true);
 
     public JobLookup(Session session) {
@@ -207,7 +208,17 @@ public final class JobLookup {
         }
         return Optional.ofNullable(tasks.get(uid))
                 .or(() -> find(job.getTenant(), uid).map(GetJobResponse::getTasksList))
-                .orElse(List.of());
+                .orElseGet(() -> purged(job));
+    }
+
+    private <T> List<T> purged(Job job) {
+        vanished.add(JobNumbers.of(job.getUid()));
+        return List.of();
+    }
+
+    /** Returns the numbers of the jobs that were purged before their tasks or events were read. */
+    public List<String> vanished() {
+        return List.copyOf(vanished);
     }
 
     /** Returns the constraint that keeps a pending job from starting. It is empty if the leader cannot say now. */
@@ -226,7 +237,19 @@ public final class JobLookup {
         }
     }
 
+    /** Returns none if the job has been purged since it was read. */
     public List<JobEvent> events(Job job) {
+        try {
+            return readEvents(job);
+        } catch (SurestateException refused) {
+            if (refused.code() == ErrorCode.ERROR_CODE_NOT_FOUND) {
+                return purged(job);
+            }
+            throw refused;
+        }
+    }
+
+    private List<JobEvent> readEvents(Job job) {
         List<JobEvent> events = new ArrayList<>();
         ListJobEventsRequest.Builder request =
                 ListJobEventsRequest.newBuilder().setTenant(job.getTenant()).setJob(job.getUid());

@@ -27,7 +27,9 @@ public final class UsageSums {
             request.getPageBuilder().setToken(all.getPage().getNextPageToken());
             ListUsageSumsResponse page =
                     session.call(AccountingGrpc.getListUsageSumsMethod(), request.build(), PATIENCE);
-            all.addAllSums(page.getSumsList()).setPage(page.getPage());
+            all.addAllSums(page.getSumsList())
+                    .setPage(page.getPage())
+                    .setApproximate(all.getApproximate() || page.getApproximate());
         }
         return all.build();
     }

@@ -64,4 +64,14 @@ class TimesTest {
         assertThat(Times.pastMillis("-S", text, ZonedDateTime.parse("2027-06-01T12:00Z")))
                 .isEqualTo(expected.toInstant().toEpochMilli());
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2026-10-25T02:00,2026-10-25T00:00:00Z,2026-10-25T01:00:00Z",
+        "2026-03-29T02:30,2026-03-29T01:00:00Z,2026-03-29T01:00:00Z"
+    })
+    void aSearchTakesTimesThatAreMissingOrAmbiguous(String text, Instant start, Instant end) {
+        assertThat(Times.pastMillis("-S", text, NOW)).isEqualTo(start.toEpochMilli());
+        assertThat(Times.latestPastMillis("-E", text, NOW)).isEqualTo(end.toEpochMilli());
+    }
 }

@@ -10,15 +10,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Names the nodes on which attempts fail too often. An attempt is expected to fail as often as those of its user and size do on other
  * nodes. A likelihood ratio tests whether a node raises these odds, and the user who adds most to it is left out. Once a node is named,
- * its attempts no longer count against the nodes that shared them. Single use.
+ * its attempts no longer count against the nodes that shared them. A long healthy past would hide a node that has just broken, so the
+ * test is repeated on the newer half of all attempts, on the newest quarter, and so on. Single use.
  */
 public final class FailingNodes {
-    /** This bounds the chance that a cluster of healthy nodes has one named. */
+    /** This bounds the chance that a cluster of healthy nodes has one named, once for all attempts and once for the shorter windows. */
     private static final double FALSE_ALARM = 0.01;
 
     /** These are the factors by which a node is suspected to raise the odds of a failure. */
@@ -28,6 +30,7 @@ public final class FailingNodes {
     private static final double PRIOR_ATTEMPTS = 4;
 
     private static final int NODES_MAX = 100;
+    private static final int WINDOW_ATTEMPTS_MIN = 16;
     private static final int JOBS_SHOWN = 5;
 
     private final Map<String, List<Attempt>> byNode = new TreeMap<>();
@@ -61,9 +64,22 @@ public final class FailingNodes {
         add(all, byGroup(attempts), 1);
     }
 
-    /** Returns the nodes, the strongest evidence first. The attempts are the newest first. */
+    /** Returns the nodes, by the length of the window that shows them and then by their evidence. The attempts are the newest first. */
     public static List<FailingNode> of(List<Attempt> attempts) {
-        return new FailingNodes(attempts).find();
+        FailingNodes whole = new FailingNodes(attempts);
+        double threshold = Math.log(whole.byNode.size() / FALSE_ALARM);
+        List<FailingNode> found = whole.find(threshold);
+        int[] windows = IntStream.iterate(attempts.size() / 2, size -> size >= WINDOW_ATTEMPTS_MIN, size -> size / 2)
+                .toArray();
+        for (int size : windows) {
+            Set<String> known = found.stream().map(FailingNode::getNode).collect(Collectors.toCollection(TreeSet::new));
+            List<Attempt> newest = attempts.stream()
+                    .limit(size)
+                    .filter(attempt -> attempt.nodes().stream().noneMatch(known::contains))
+                    .toList();
+            found.addAll(new FailingNodes(newest).find(threshold + Math.log(windows.length)));
+        }
+        return found.stream().limit(NODES_MAX).toList();
     }
 
     private static Map<Group, Count> byGroup(List<Attempt> attempts) {
@@ -80,8 +96,7 @@ public final class FailingNodes {
                         sums.merge(group, new Count(sign * count.attempts(), sign * count.failures()), Count::plus)));
     }
 
-    private List<FailingNode> find() {
-        double threshold = Math.log(byNode.size() / FALSE_ALARM);
+    private List<FailingNode> find(double threshold) {
         List<FailingNode> found = new ArrayList<>();
         List<String> candidates = List.copyOf(byNode.keySet());
         while (found.size() < NODES_MAX) {

@@ -49,10 +49,29 @@ public final class DecayedUsage {
 
     /** Adds usage between two past moments. */
     public void charge(String tenant, Quantities amounts, long from, long to, long now) {
+        Map<String, Double> held = new LinkedHashMap<>();
+        amounts.amounts().forEach((resource, amount) -> held.put(resource, amount.doubleValue()));
+        charge(tenant, held, from, to, now);
+    }
+
+    /** Adds usage of which the mean between two past moments is known. */
+    public void charge(String tenant, Map<String, Double> mean, long from, long to, long now) {
         double weight = decay(now - to) - decay(now - Math.min(from, to));
         Map<String, Double> average = average(tenant, now);
-        amounts.amounts()
-                .forEach((resource, amount) -> average.merge(resource, weight * amount.doubleValue(), Double::sum));
+        mean.forEach((resource, amount) -> average.merge(resource, weight * amount, Double::sum));
+        setAverage(tenant, average, now);
+    }
+
+    /** Raises each average to that of another account of the same past, where that is higher. */
+    public void raiseTo(DecayedUsage other, long now) {
+        for (String tenant : other.tenants()) {
+            Map<String, Double> average = average(tenant, now);
+            other.average(tenant, now).forEach((resource, amount) -> average.merge(resource, amount, Math::max));
+            setAverage(tenant, average, now);
+        }
+    }
+
+    private void setAverage(String tenant, Map<String, Double> average, long now) {
         Account before = accounts.get(tenant);
         put(tenant, new Account(now, average, before == null ? Quantities.ZERO : before.current()));
     }

@@ -108,4 +108,26 @@ class FailingNodesTest {
                         .toList()))
                 .isEmpty();
     }
+
+    /** Each of ten nodes has 1,000 earlier attempts, of which one in 20 failed. The newest ones fail on the broken nodes. */
+    private static List<Attempt> afterHealthyPast(int brokenNodes, int failures) {
+        Random random = new Random(1);
+        return IntStream.range(0, 10 * (1_000 + failures))
+                .mapToObj(i -> new Attempt(
+                        "j" + i,
+                        "u" + random.nextInt(8),
+                        List.of("n" + i % 10),
+                        random.nextInt(20) == 0 || (i % 10 < brokenNodes && i / 10 < failures)))
+                .toList();
+    }
+
+    @Test
+    void aHealthyPastDoesNotHideANodeThatHasJustBroken() {
+        assertThat(named(afterHealthyPast(1, 12))).containsExactly("n0");
+    }
+
+    @Test
+    void anOutageOfAllNodesNamesNone() {
+        assertThat(named(afterHealthyPast(10, 12))).isEmpty();
+    }
 }

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,7 +46,7 @@ public final class Pages {
 
     /** Finds the start of a page. It refuses a token whose view is gone. */
     public CompletableFuture<Start> start(ReadOptions options, PageRequest page) {
-        return start(options, page, revision -> {
+        return start(options, page, view -> true, revision -> {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_PAGE_TOKEN_EXPIRED,
                     "page.token: of revision " + revision + " (expected: used on the server that gave it, within "
@@ -55,7 +56,7 @@ public final class Pages {
 
     /** Finds the start of a page, in a newer view if that of the token is gone. It suits lists whose items keep their keys. */
     public CompletableFuture<Start> startOrContinue(ReadOptions options, PageRequest page) {
-        return start(options, page, revision -> {
+        return start(options, page, view -> view.history().retain(), revision -> {
             ReadOptions later =
                     ReadOptions.newBuilder().setMinRevision(revision).build();
             // A token of a revision that the cluster has not reached would otherwise wait for it, and blame the quorum.
@@ -71,7 +72,10 @@ public final class Pages {
     }
 
     private CompletableFuture<Start> start(
-            ReadOptions options, PageRequest page, LongFunction<CompletableFuture<StateView>> instead) {
+            ReadOptions options,
+            PageRequest page,
+            Predicate<StateView> usable,
+            LongFunction<CompletableFuture<StateView>> instead) {
         int size = size(page);
         String principal = Callers.current().getPrincipal();
         if (page.getToken().isEmpty()) {
@@ -84,6 +88,7 @@ public final class Pages {
         long revision = Long.parseLong(token.group(1));
         long first = token.group(2) == null ? revision : Long.parseLong(token.group(2));
         return pinned.find(revision)
+                .filter(usable)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> instead.apply(revision))
                 .thenApply(view -> new Start(view, token.group(3), size, first, principal));

@@ -51,7 +51,7 @@ public final class RestoreAssembly {
             try (lock) {
                 deleteIncomplete();
                 requireEmpty();
-                fill(backup);
+                fill(backup, Math.min(info.getCreatedMillis(), System.currentTimeMillis()));
             }
             return info;
         } catch (BackupException | CorruptStateException unusable) {
@@ -91,7 +91,7 @@ public final class RestoreAssembly {
         }
     }
 
-    private void fill(BackupFile backup) throws IOException {
+    private void fill(BackupFile backup, long backupMillis) throws IOException {
         Path scratch = directory.resolve(DataDir.RESTORING);
         Path unpacked = scratch.resolve("unpacked");
         Path snapshot = scratch.resolve("snapshot");
@@ -101,7 +101,7 @@ public final class RestoreAssembly {
             long revision = Restore.firstRevision(backup.unpack(unpacked).getIndex(), System.currentTimeMillis());
             try (StateEngine state = stateDirectory.open(Optional.of(unpacked))) {
                 state.restoreAs(
-                        new Restore(config.clusterId(), UUID.randomUUID().toString(), revision));
+                        new Restore(config.clusterId(), UUID.randomUUID().toString(), revision, backupMillis));
                 SnapshotManifest first = state.checkpoint(snapshot);
                 RatisLog.beginWith(
                         directory.resolve("raft"), snapshot, new SnapshotPosition(first.getTerm(), first.getIndex()));

@@ -35,6 +35,7 @@ import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.options.VariableScope;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -87,8 +88,11 @@ final class Sacct extends SlurmCommand {
         context.caller().awaitTurn();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
+            TimeWindow window = TimeWindow.of(
+                    options, context.time().instant().atZone(context.caller().zone()));
+            JobSelection selection = selection(options, cluster, window);
             Iterator<List<JobRecord>> parts = Iterators.transform(
-                    select(options, session, cluster, now),
+                    select(options, session, cluster, selection, window),
                     rows -> columns.sort(rows.filter(wanted).toList(), List.of("JobID")));
             if (options.has(SacctOption.JSON)) {
                 printJson(parts, columns, cluster);
@@ -101,6 +105,15 @@ final class Sacct extends SlurmCommand {
                         new StepLookup(context, session, cluster),
                         cluster);
             }
+            // The warnings come last, because a purge may happen while the jobs are read.
+            new PurgedJobs(
+                            Suppliers.memoize(() -> session.status().getMeta().getHistoryMarks()),
+                            context.caller().zone())
+                    .warnings(
+                            selection,
+                            Optional.of(window).filter(any -> !options.has(SacctOption.JOBS)),
+                            cluster.jobs().vanished())
+                    .forEach(warning -> context.err().println("sacct: warning: " + warning));
         }
         return ExitCode.DONE;
     }
@@ -191,11 +204,7 @@ final class Sacct extends SlurmCommand {
         return defaults.get(SacctOption.FORMAT).orElse(DEFAULT);
     }
 
-    /** Returns the lines in at least one part. A part replaces the one before in memory. */
-    private Iterator<Stream<JobRecord>> select(
-            SlurmOptions options, Session session, ClusterQueries cluster, long nowMillis) {
-        TimeWindow window = TimeWindow.of(
-                options, context.time().instant().atZone(context.caller().zone()));
+    private JobSelection selection(SlurmOptions options, ClusterQueries cluster, TimeWindow window) {
         if (options.has(SacctOption.VERBOSE)) {
             context.err().println("sacct: " + window.describe(context.caller().zone()));
         }
@@ -211,7 +220,12 @@ final class Sacct extends SlurmCommand {
                     context.caller().account().userName(context.environment()).equals("root");
             options.put(root && cluster.mode().listsAllUsersForRoot() ? SacctOption.ALLUSERS : SacctOption.ME, "");
         }
-        JobSelection selection = new JobSelection(cluster, options);
+        return new JobSelection(cluster, options);
+    }
+
+    /** Returns the lines in at least one part. A part replaces the one before in memory. */
+    private Iterator<Stream<JobRecord>> select(
+            SlurmOptions options, Session session, ClusterQueries cluster, JobSelection selection, TimeWindow window) {
         Iterator<List<Job>> parts = options.get(SacctOption.JOBS)
                 .map(ids -> selection.byId(
                         StepId.all(List.of(ids)).stream()
@@ -221,13 +235,6 @@ final class Sacct extends SlurmCommand {
                         true))
                 .map(jobs -> List.of(jobs).iterator())
                 .orElseGet(() -> new HistoryParts(cluster, selection.filter().forServer(), window));
-        if (!options.has(SacctOption.JOBS) || !selection.unknown().isEmpty()) {
-            PurgedJobs purged = new PurgedJobs(
-                    session.status().getMeta().getHistoryMarks(),
-                    context.caller().zone());
-            (options.has(SacctOption.JOBS) ? purged.amongIds(selection.unknown()) : purged.inWindow(window))
-                    .ifPresent(warning -> context.err().println("sacct: warning: " + warning));
-        }
         boolean byIdAlone = options.has(SacctOption.JOBS) && !options.has(SacctOption.STATE);
         Predicate<JobRecord> counted = row -> byIdAlone
                 || window.hasSeenStart(row.run())
@@ -236,7 +243,7 @@ final class Sacct extends SlurmCommand {
         return Iterators.transform(
                 parts,
                 jobs -> selection.runs(jobs, window, counted).stream()
-                        .map(row -> row.withClockStepsSoFar(session, nowMillis))
+                        .map(row -> row.withClockStepsSoFar(session, window.nowMillis()))
                         .map(row -> options.has(SacctOption.TRUNCATE) ? row.truncated(window) : row));
     }
 }

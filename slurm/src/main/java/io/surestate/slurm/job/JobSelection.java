@@ -40,6 +40,7 @@ public final class JobSelection {
     private final ClusterQueries cluster;
     private final SlurmOptions options;
     private final OptionFilter filter;
+    private final List<String> incompleteArrays = new ArrayList<>();
     private final List<String> unknown = new ArrayList<>();
 
     public JobSelection(ClusterQueries cluster, SlurmOptions options) {
@@ -99,6 +100,11 @@ public final class JobSelection {
         return withElements(found.values().stream().flatMap(Optional::stream), finishedElements);
     }
 
+    /** Returns the arrays of which {@link #byId} has found fewer elements than have succeeded or failed. */
+    List<String> incompleteArrays() {
+        return List.copyOf(incompleteArrays);
+    }
+
     /** Returns the ids for which {@link #byId} has found no job. */
     public List<String> unknown() {
         return List.copyOf(unknown);
@@ -136,7 +142,16 @@ public final class JobSelection {
         found.forEach(job -> {
             jobs.put(job.getUid(), job);
             if (isArray(job)) {
-                cluster.jobs().elements(job, finishedElements).forEach(element -> jobs.put(element.getUid(), element));
+                List<Job> elements = cluster.jobs().elements(job, finishedElements);
+                elements.forEach(element -> jobs.put(element.getUid(), element));
+                ArrayStatus counts = job.getStatus().getArray();
+                long ended = elements.stream()
+                        .map(element -> element.getStatus().getPhase())
+                        .filter(phase -> phase == JobPhase.JOB_PHASE_SUCCEEDED || phase == JobPhase.JOB_PHASE_FAILED)
+                        .count();
+                if (finishedElements && ended < counts.getSucceeded() + counts.getFailed()) {
+                    incompleteArrays.add(JobNumbers.of(job.getUid()));
+                }
             }
         });
         return List.copyOf(jobs.values());

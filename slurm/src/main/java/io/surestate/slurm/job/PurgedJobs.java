@@ -7,26 +7,41 @@ import io.surestate.slurm.format.SlurmText;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Says when an answer of sacct may lack jobs because they have left the history. */
-public record PurgedJobs(HistoryMarks marks, ZoneId zone) {
-    /** Returns the warning for ids that were not found. A number that is too high for a purged job gets none. */
-    public Optional<String> amongIds(List<String> unknown) {
+/** Says when an answer of sacct may lack jobs because they have left the history. It reads the marks only if it needs them. */
+public record PurgedJobs(Supplier<HistoryMarks> marks, ZoneId zone) {
+    /**
+     * Returns the warnings for an answer that has been read.
+     *
+     * @param window is empty if the jobs were named
+     * @param vanished has the jobs that were found, but whose tasks or events were not
+     */
+    public List<String> warnings(JobSelection selection, Optional<TimeWindow> window, List<String> vanished) {
+        return Stream.of(
+                        window.filter(this::overlaps).map(any -> "jobs of this period were purged"),
+                        among(selection.unknown(), "purged or never existed"),
+                        among(selection.incompleteArrays(), "purged in part"),
+                        among(vanished, "purged meanwhile, so some fields may be missing"))
+                .flatMap(Optional::stream)
+                .map(what -> what + "; the history is complete from "
+                        + SlurmText.time(marks.get().getPurgedMillis(), zone, ""))
+                .toList();
+    }
+
+    /** A number that is too high for a purged job gets no warning. */
+    private Optional<String> among(List<String> missed, String fate) {
         List<String> ids =
-                unknown.stream().filter(id -> Purges.mayInclude(marks, id)).toList();
+                missed.stream().filter(id -> Purges.mayInclude(marks.get(), id)).toList();
         return ids.isEmpty()
                 ? Optional.empty()
-                : Optional.of((ids.size() == 1 ? "job " + ids.get(0) + " was" : "jobs " + NameLists.of(ids) + " were")
-                        + " purged or never existed; " + extent());
+                : Optional.of((ids.size() == 1 ? "job " + ids.get(0) + " was " : "jobs " + NameLists.of(ids) + " were ")
+                        + fate);
     }
 
-    public Optional<String> inWindow(TimeWindow window) {
-        return window.startMillis() < marks.getPurgedMillis() && window.endMillis() >= marks.getPurgedFromMillis()
-                ? Optional.of("jobs of this period were purged; " + extent())
-                : Optional.empty();
-    }
-
-    private String extent() {
-        return "the history is complete from " + SlurmText.time(marks.getPurgedMillis(), zone, "");
+    private boolean overlaps(TimeWindow window) {
+        return window.startMillis() < marks.get().getPurgedMillis()
+                && window.endMillis() >= marks.get().getPurgedFromMillis();
     }
 }

@@ -30,7 +30,8 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
                 options.get(SacctOption.STATE, SlurmState::parse).orElse(List.of());
         Optional<Long> start =
                 options.get(SacctOption.STARTTIME, (option, text) -> Times.pastMillis(option, text, now));
-        Optional<Long> end = options.get(SacctOption.ENDTIME, (option, text) -> Times.pastMillis(option, text, now))
+        Optional<Long> end = options.get(
+                        SacctOption.ENDTIME, (option, text) -> Times.latestPastMillis(option, text, now))
                 .or(() -> start.filter(given -> !states.isEmpty()));
         long usualStart = states.isEmpty()
                 ? now.truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli()

@@ -98,7 +98,7 @@ public final class HistoryHandler {
     /** Returns the marks of a cluster that has deleted history without summing it. */
     static HistoryMarks firstMarks(StateTransaction txn) {
         HistoryLimits limits = txn.state().meta().getHistoryLimits();
-        // A size limit deletes in the order of submission, so a job that has only just ended may be gone.
+        // In 0.5.0, a size limit deletes in the order of submission, so a job that has only just ended may be gone.
         long purged = Math.max(1, txn.timestampMillis() - (limits.getBytes() == 0 ? limits.getAgeMillis() : 0));
         return HistoryMarks.newBuilder()
                 .setSumsFromMillis(purged)

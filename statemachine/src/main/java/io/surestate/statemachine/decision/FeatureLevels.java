@@ -257,6 +257,9 @@ public final class FeatureLevels {
     /** A job that was accepted before the hardware of a node pool was known is checked against its classes afterwards. */
     public static final int LATE_SIZE_CHECKS = 12;
 
+    /** A restore records when its backup was taken, so that the hours of running tasks stay in their periods. */
+    public static final int RESTORE_POINTS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

@@ -17,7 +17,7 @@ import org.pcollections.TreePMap;
 /**
  * Finds the rows of a table of history that are about a period, as a block range index of PostgreSQL does. A block has the ids that
  * 1,024 consecutive log entries made, and its range covers the times of all of them. So a long job or a step of the clock widens only
- * its own block. The apply thread writes, and any thread reads; a range never shrinks, so it also suits older views.
+ * its own block. Only the apply thread calls it.
  */
 final class BlockRanges {
     private static final int BLOCK_BITS = 10;
@@ -26,7 +26,7 @@ final class BlockRanges {
 
     private final SortedSet<Long> widened = new TreeSet<>();
     private final SortedSet<Long> shrunk = new TreeSet<>();
-    private volatile TreePMap<Long, Period> ranges = TreePMap.empty();
+    private TreePMap<Long, Period> ranges = TreePMap.empty();
 
     /** Creates empty ranges for the table with this prefix, whose keys begin with an id. */
     BlockRanges(ByteString table) {
@@ -67,20 +67,27 @@ final class BlockRanges {
         HistoryRows.idIn(table, key).ifPresent(id -> shrunk.add(blockOf(id)));
     }
 
-    /** Returns the first position from this one on whose block overlaps the window. */
-    Optional<String> seek(String position, Period window, Order order) {
-        long from = blockOf(position);
-        boolean ascending = order == Order.OLDEST_FIRST;
-        for (Map.Entry<Long, Period> range : (ascending
-                        ? ranges.tailMap(from, true)
-                        : ranges.headMap(from, true).descendingMap())
-                .entrySet()) {
-            if (range.getValue().overlaps(window)) {
-                long block = range.getKey();
-                return Optional.of(block == from ? position : ascending ? firstId(block) : lastId(block));
+    View view() {
+        return new View(ranges);
+    }
+
+    /** Holds the ranges of one moment, for any thread. */
+    record View(TreePMap<Long, Period> ranges) {
+        /** Returns the first position from this one on whose block overlaps the window. */
+        Optional<String> seek(String position, Period window, Order order) {
+            long from = blockOf(position);
+            boolean ascending = order == Order.OLDEST_FIRST;
+            for (Map.Entry<Long, Period> range : (ascending
+                            ? ranges.tailMap(from, true)
+                            : ranges.headMap(from, true).descendingMap())
+                    .entrySet()) {
+                if (range.getValue().overlaps(window)) {
+                    long block = range.getKey();
+                    return Optional.of(block == from ? position : ascending ? firstId(block) : lastId(block));
+                }
             }
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     /** Adds the changed ranges to a batch, and drops those whose blocks have no rows left. */

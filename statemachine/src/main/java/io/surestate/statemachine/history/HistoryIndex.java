@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,9 +48,15 @@ public final class HistoryIndex {
     /** Loads the indexes of a store that is at this revision, or builds them. */
     public static HistoryIndex open(StateStore store, long revision) {
         HistoryIndex index = new HistoryIndex(store);
-        if (store.get(Family.INDEX, IndexRows.REACHED).equals(Optional.of(IndexRows.reached(revision)))) {
+        ByteString reached = store.get(Family.INDEX, IndexRows.REACHED).orElse(ByteString.EMPTY);
+        if (reached.equals(IndexRows.reached(revision))) {
             index.jobs.load(store);
             index.allocations.load(store);
+        } else if (reached.equals(IndexRows.reachedInVersion2(revision))) {
+            LOG.info("Adding the allocations without a job to the indexes of history");
+            index.jobs.load(store);
+            index.allocations.load(store);
+            index.addAllocations(change -> !change.hasTask());
         } else if (revision > 0) {
             index.build();
         }
@@ -88,12 +95,12 @@ public final class HistoryIndex {
         batch.put(Family.INDEX, IndexRows.REACHED, IndexRows.reached(revision));
     }
 
-    UidCursor jobs(ByteString list, Period window, Order order) {
-        return new StoredList(store, list, jobs, window, order);
+    BlockRanges.View jobs() {
+        return jobs.view();
     }
 
-    BlockRanges allocations() {
-        return allocations;
+    BlockRanges.View allocations() {
+        return allocations.view();
     }
 
     private List<ByteString> add(Job job, List<Task> tasks, StoreBatch batch) {
@@ -116,21 +123,26 @@ public final class HistoryIndex {
         return lists;
     }
 
-    private static ByteString released(long revision, String id) {
-        return IndexRows.entry(IndexRows.releasedAllocations(), IndexRows.position(revision, id));
+    private static ByteString released(boolean ofTask, long revision, String id) {
+        return IndexRows.entry(
+                ofTask ? IndexRows.releasedAllocations() : IndexRows.releasedWithoutJob(),
+                IndexRows.position(revision, id));
     }
 
     private void add(Allocation change, StoreBatch batch) {
-        if (change.hasTask() && change.getState() == AllocationState.ALLOCATION_STATE_RELEASED) {
-            batch.put(Family.INDEX, released(change.getRevision(), change.getId()), ByteString.EMPTY);
+        if (change.getState() == AllocationState.ALLOCATION_STATE_RELEASED) {
+            batch.put(Family.INDEX, released(change.hasTask(), change.getRevision(), change.getId()), ByteString.EMPTY);
         }
         allocations.add(change.getId(), new Period(change.getChangedMillis(), change.getChangedMillis()));
     }
 
     private void delete(ByteString key, StoreBatch batch) {
         HistoryRows.idIn(HistoryRows.jobs(), key).ifPresent(uid -> remove(uid, batch));
-        HistoryRows.idIn(HistoryRows.allocations(), key)
-                .ifPresent(id -> batch.delete(Family.INDEX, released(HistoryRows.revisionOfAllocation(key), id)));
+        HistoryRows.idIn(HistoryRows.allocations(), key).ifPresent(id -> {
+            // The key does not say which of the two lists has the allocation.
+            batch.delete(Family.INDEX, released(true, HistoryRows.revisionOfAllocation(key), id));
+            batch.delete(Family.INDEX, released(false, HistoryRows.revisionOfAllocation(key), id));
+        });
         jobs.deleted(key);
         allocations.deleted(key);
     }
@@ -155,10 +167,16 @@ public final class HistoryIndex {
             Job job = StoredHistory.parse(Job.parser(), row.getValue());
             add(job, firstTasks(job), batch);
         });
-        forEachRow(
-                Family.HISTORY,
-                HistoryRows.allocations(),
-                (row, batch) -> add(StoredHistory.parse(Allocation.parser(), row.getValue()), batch));
+        addAllocations(change -> true);
+    }
+
+    private void addAllocations(Predicate<Allocation> wanted) {
+        forEachRow(Family.HISTORY, HistoryRows.allocations(), (row, batch) -> {
+            Allocation change = StoredHistory.parse(Allocation.parser(), row.getValue());
+            if (wanted.test(change)) {
+                add(change, batch);
+            }
+        });
     }
 
     private List<Task> firstTasks(Job job) {

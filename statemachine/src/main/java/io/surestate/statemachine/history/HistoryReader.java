@@ -13,10 +13,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads history as it was at one revision: what was written later is not seen. Any thread; reads the store, so never call it
+ * Reads history as it was at one revision: what was written later is not seen, and what was deleted later still is. Any thread; reads the store, so never call it
  * from the apply thread. After the store is closed every call throws {@link IllegalStateException}.
  */
 public interface HistoryReader {
+    /** Keeps the rows that were deleted later for another minute, as every read does. Returns false if they are gone already. */
+    boolean retain();
+
     /** A finished job, or the last end of one that was requeued since. */
     Optional<Job> job(String uid);
 

@@ -1,13 +1,14 @@
 package io.surestate.statemachine.history;
 
 import com.google.protobuf.ByteString;
+import io.surestate.statemachine.row.IndexRows;
 import java.util.List;
 
 /**
  * The unit of history deletion: a finished job with its tasks, events and allocations, an allocation that never
  * belonged to a job, or a change of capacity.
  *
- * @param id of the job or allocation; ids made later are greater
+ * @param position is its {@link IndexRows#position position} in the order of ends
  * @param createdMillis timestamp
  * @param endedMillis timestamp; 0 = it, or an allocation of it, is not over
  * @param rows keys of its rows
@@ -17,7 +18,7 @@ import java.util.List;
  * @param names are the uids and {@link #name names} of a job and of its array
  */
 public record HistoryRecord(
-        String id,
+        String position,
         boolean isJob,
         long createdMillis,
         long endedMillis,
@@ -29,6 +30,11 @@ public record HistoryRecord(
     public HistoryRecord {
         rows = List.copyOf(rows);
         names = List.copyOf(names);
+    }
+
+    /** Returns the id of the job, allocation or change. */
+    public String id() {
+        return IndexRows.idAt(position);
     }
 
     /** Qualifies the name of a job. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
-import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.CapacityChange;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -13,55 +12,46 @@ import io.surestate.log.v1.TrimmedJob;
 import io.surestate.statemachine.row.CorruptStateException;
 import io.surestate.statemachine.row.HistoryRows;
 import io.surestate.statemachine.row.IndexRows;
+import io.surestate.statemachine.state.value.Ids;
 import io.surestate.statemachine.store.Family;
-import io.surestate.statemachine.store.StateStore;
+import io.surestate.statemachine.store.RowReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Reads history for its deletion, oldest first. As {@link HistoryReader}, never on the apply thread. */
+/** Reads history for its deletion, in the order in which the records ended. As {@link HistoryReader}, never on the apply thread. */
 public final class HistoryRecords {
     private static final int JOBS_READ = 200;
 
-    private final StateStore store;
+    private final RowReader store;
     private final long revision;
     private final Predicate<String> isLive;
 
-    HistoryRecords(StateStore store, long revision, Predicate<String> isLive) {
+    HistoryRecords(RowReader store, long revision, Predicate<String> isLive) {
         this.isLive = isLive;
         this.store = store;
         this.revision = revision;
     }
 
     /**
-     * Finished jobs, the first submitted first, with a greater uid than the given one; empty = from the first on.
+     * Returns the jobs that finished after a position, or the first ones for an empty position.
      *
      * @param rowsMax after so many rows, of one job or several, no more is read
      */
-    public Page jobsAfter(String uid, int rowsMax) {
-        List<Head> heads = new ArrayList<>();
-        ByteString from = uid.isEmpty() ? ByteString.EMPTY : after(HistoryRows.job(uid));
-        store.scan(Family.HISTORY, HistoryRows.jobs(), from, (key, value) -> {
-            if (HistoryRows.revision(value) <= revision) {
-                Head head = Head.of(job(value));
-                if (!isLive.test(head.uid)) {
-                    heads.add(head);
-                }
-            }
-            return heads.size() < JOBS_READ;
-        });
+    public Page jobsAfter(String position, int rowsMax) {
+        List<String> positions = endedAfter(position, JOBS_READ);
         List<HistoryRecord> records = new ArrayList<>();
         int rows = 0;
-        for (Head head : heads) {
-            HistoryRecord record = record(head, rowsMax);
-            records.add(record);
-            rows += record.rows().size();
+        for (String next : positions) {
+            Optional<HistoryRecord> record = row(IndexRows.idAt(next)).map(row -> record(row.getJob(), rowsMax));
+            record.ifPresent(records::add);
+            rows += record.map(found -> found.rows().size()).orElse(0);
             if (rows >= rowsMax) {
-                return new Page(records, head.uid);
+                return new Page(records, next);
             }
         }
-        return new Page(records, heads.size() < JOBS_READ ? "" : heads.get(JOBS_READ - 1).uid);
+        return new Page(records, positions.size() < JOBS_READ ? "" : positions.get(JOBS_READ - 1));
     }
 
     /** Returns the {@link IndexRows#position positions} of the jobs that finished after one, in order. */
@@ -108,62 +98,48 @@ public final class HistoryRecords {
 
     /** Returns the size of the rows of a finished job, up to so many of them. */
     public long bytesOf(Job job, int rowsMax) {
-        return record(Head.of(job), rowsMax).bytes();
+        return record(job, rowsMax).bytes();
     }
 
-    /** A job without its spec, which may be large. */
-    private record Head(
-            String uid, String tenant, String name, long createdMillis, long finishedMillis, ArrayElement element) {
-        static Head of(Job job) {
-            return new Head(
-                    job.getUid(),
-                    job.getTenant(),
-                    job.getName(),
-                    job.getCreatedMillis(),
-                    job.getStatus().getFinishedMillis(),
-                    job.getElement());
-        }
-
-        List<String> names() {
-            return List.of(
-                    uid,
-                    HistoryRecord.name(tenant, name),
-                    element.getArrayUid(),
-                    HistoryRecord.name(tenant, element.getArrayName()));
-        }
+    private static List<String> names(Job job) {
+        return List.of(
+                job.getUid(),
+                HistoryRecord.name(job.getTenant(), job.getName()),
+                job.getElement().getArrayUid(),
+                HistoryRecord.name(job.getTenant(), job.getElement().getArrayName()));
     }
 
     /** The job's own row comes last: until it is deleted, the rest is found by it. */
-    private HistoryRecord record(Head job, int rowsMax) {
+    private HistoryRecord record(Job job, int rowsMax) {
         Rows rows = new Rows(rowsMax);
         boolean over = true;
-        long endedMillis = job.finishedMillis;
-        for (String id : allocationsOf(job.uid, rowsMax)) {
+        long endedMillis = job.getStatus().getFinishedMillis();
+        for (String id : allocationsOf(job.getUid(), rowsMax)) {
             if (rows.isFull()) {
                 break;
             }
             Allocation last = rows.addAllocation(id);
             over &= isOver(last);
             endedMillis = Math.max(endedMillis, last.getChangedMillis());
-            rows.add(HistoryRows.allocationOfJob(job.uid, id), 0);
+            rows.add(HistoryRows.allocationOfJob(job.getUid(), id), 0);
         }
-        rows.scan(HistoryRows.tasks(job.uid));
-        rows.scan(HistoryRows.events(job.uid));
+        rows.scan(HistoryRows.tasks(job.getUid()));
+        rows.scan(HistoryRows.events(job.getUid()));
         boolean whole = !rows.isFull();
         if (whole) {
-            rows.add(HistoryRows.named(job.tenant, job.name, job.uid), 0);
-            rows.scan(HistoryRows.job(job.uid));
+            rows.add(HistoryRows.named(job.getTenant(), job.getName(), job.getUid()), 0);
+            rows.scan(HistoryRows.job(job.getUid()));
         }
         return new HistoryRecord(
-                job.uid,
+                IndexRows.position(job.getRevision(), job.getUid()),
                 true,
-                job.createdMillis,
+                job.getCreatedMillis(),
                 over ? endedMillis : 0,
                 rows.keys,
                 rows.bytes,
                 whole,
                 rows.lastRelease,
-                job.names());
+                names(job));
     }
 
     private List<String> allocationsOf(String job, int limit) {
@@ -179,30 +155,19 @@ public final class HistoryRecords {
         return allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASED;
     }
 
-    /** Allocations that never belonged to a job, after the given id; as many as are among so many rows. */
-    public Page allocationsAfter(String id, int rowsRead) {
-        List<String> found = new ArrayList<>();
-        String[] last = {id};
-        int[] read = {0};
-        ByteString from = id.isEmpty() ? ByteString.EMPTY : afterAll(HistoryRows.allocation(id));
-        store.scan(Family.HISTORY, HistoryRows.allocations(), from, (key, value) -> {
-            Allocation allocation = allocation(value);
-            if (!allocation.getId().equals(last[0])) {
-                last[0] = allocation.getId();
-                if (!allocation.hasTask()) {
-                    found.add(allocation.getId());
-                }
-            }
-            return ++read[0] < rowsRead;
-        });
-        List<HistoryRecord> records = found.stream().map(this::allocationRecord).toList();
-        return new Page(records, read[0] < rowsRead ? "" : last[0]);
+    /** Returns the allocations that never belonged to a job, and were released after a position. */
+    public Page allocationsAfter(String position, int limit) {
+        List<String> positions =
+                StoredSums.positionsAfter(store, IndexRows.releasedWithoutJob(), position, revision, limit);
+        return new Page(
+                positions.stream().map(this::allocationRecord).toList(),
+                positions.size() < limit ? "" : positions.get(limit - 1));
     }
 
     /**
      * One page of records.
      *
-     * @param reached the last id scanned; empty = the end
+     * @param reached the last position scanned; empty = the end
      */
     public record Page(List<HistoryRecord> records, String reached) {
         public Page {
@@ -210,14 +175,14 @@ public final class HistoryRecords {
         }
     }
 
-    private HistoryRecord allocationRecord(String id) {
+    private HistoryRecord allocationRecord(String position) {
         Rows rows = new Rows(Integer.MAX_VALUE);
-        Allocation last = rows.addAllocation(id);
+        Allocation last = rows.addAllocation(IndexRows.idAt(position));
         return new HistoryRecord(
-                id,
+                position,
                 false,
                 last.getCreatedMillis(),
-                isOver(last) ? last.getChangedMillis() : 0,
+                last.getChangedMillis(),
                 rows.keys,
                 rows.bytes,
                 true,
@@ -225,16 +190,19 @@ public final class HistoryRecords {
                 List.of());
     }
 
-    /** Changes of capacity, the oldest first, with a greater id than the given one; empty = from the first on. */
-    public Page capacityChangesAfter(String id, int rowsMax) {
+    /** Returns the changes of capacity after a position. */
+    public Page capacityChangesAfter(String position, int rowsMax) {
         List<HistoryRecord> records = new ArrayList<>();
-        ByteString from = id.isEmpty() ? ByteString.EMPTY : after(HistoryRows.capacityChange(id));
+        ByteString from = position.isEmpty()
+                ? ByteString.EMPTY
+                : HistoryRows.capacityChange(Ids.of(IndexRows.revisionAt(position), 0));
         store.scan(Family.HISTORY, HistoryRows.capacityChanges(), from, (key, value) -> {
-            if (HistoryRows.revision(value) <= revision) {
+            String own = IndexRows.position(HistoryRows.revision(value), HistoryRows.idOfCapacityChange(key));
+            if (HistoryRows.revision(value) <= revision && own.compareTo(position) > 0) {
                 long time = Math.max(
                         1, StoredHistory.parse(CapacityChange.parser(), value).getTimeMillis());
                 records.add(new HistoryRecord(
-                        HistoryRows.idOfCapacityChange(key),
+                        own,
                         false,
                         time,
                         time,
@@ -248,7 +216,7 @@ public final class HistoryRecords {
         });
         return new Page(
                 records,
-                records.size() < rowsMax ? "" : records.get(rowsMax - 1).id());
+                records.size() < rowsMax ? "" : records.get(rowsMax - 1).position());
     }
 
     /** Size of the history written before a revision. */
@@ -309,10 +277,6 @@ public final class HistoryRecords {
             lastRelease = release.compareTo(lastRelease) > 0 ? release : lastRelease;
             return last[0];
         }
-    }
-
-    private static ByteString after(ByteString key) {
-        return key.concat(ByteString.copyFrom(new byte[1]));
     }
 
     /** An upper bound for all keys with this prefix. */

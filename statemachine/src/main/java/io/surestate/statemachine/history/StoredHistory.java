@@ -19,6 +19,7 @@ import io.surestate.statemachine.row.IndexRows.Period;
 import io.surestate.statemachine.state.value.HeapSize;
 import io.surestate.statemachine.state.value.JobTerm;
 import io.surestate.statemachine.store.Family;
+import io.surestate.statemachine.store.RowReader;
 import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,18 @@ import java.util.function.Predicate;
  * @param revision rows written later are not seen
  * @param isLive by uid; a finished job that was requeued still has its row, which lists leave out
  */
-public record StoredHistory(StateStore store, HistoryIndex indexes, long revision, Predicate<String> isLive)
+record StoredHistory(
+        RowGeneration store,
+        BlockRanges.View jobBlocks,
+        BlockRanges.View allocationBlocks,
+        long revision,
+        Predicate<String> isLive)
         implements HistoryReader {
+    @Override
+    public boolean retain() {
+        return store.retain();
+    }
+
     @Override
     public Optional<Job> job(String uid) {
         return store.get(Family.HISTORY, HistoryRows.job(uid))
@@ -178,11 +189,11 @@ public record StoredHistory(StateStore store, HistoryIndex indexes, long revisio
 
     @Override
     public void visitAllocations(Period window, Predicate<Allocation> visitor) {
-        Optional<String> from = indexes.allocations().seek(Order.NEWEST_FIRST.start(), window, Order.NEWEST_FIRST);
+        Optional<String> from = allocationBlocks.seek(Order.NEWEST_FIRST.start(), window, Order.NEWEST_FIRST);
         while (from.isPresent()) {
             long block = BlockRanges.blockOf(from.get());
             from = visitBlock(block, visitor) && block > 0
-                    ? indexes.allocations().seek(BlockRanges.lastId(block - 1), window, Order.NEWEST_FIRST)
+                    ? allocationBlocks.seek(BlockRanges.lastId(block - 1), window, Order.NEWEST_FIRST)
                     : Optional.empty();
         }
     }
@@ -204,7 +215,7 @@ public record StoredHistory(StateStore store, HistoryIndex indexes, long revisio
 
     @Override
     public UidCursor jobUids(Optional<JobTerm> term, Period window, Order order) {
-        return indexes.jobs(term.map(IndexRows::list).orElseGet(IndexRows::allJobs), window, order);
+        return new StoredList(store, term.map(IndexRows::list).orElseGet(IndexRows::allJobs), jobBlocks, window, order);
     }
 
     @Override
@@ -237,7 +248,7 @@ public record StoredHistory(StateStore store, HistoryIndex indexes, long revisio
         return List.copyOf(page);
     }
 
-    private <M extends MessageLite> StateStore.RowVisitor collect(List<M> page, Parser<M> parser, int limit) {
+    private <M extends MessageLite> RowReader.RowVisitor collect(List<M> page, Parser<M> parser, int limit) {
         return (key, value) -> {
             if (page.size() < limit && visible(value)) {
                 page.add(parse(parser, value));

@@ -5,7 +5,7 @@ import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.row.IndexRows.Period;
 import io.surestate.statemachine.state.value.Ids;
 import io.surestate.statemachine.store.Family;
-import io.surestate.statemachine.store.StateStore;
+import io.surestate.statemachine.store.RowReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -15,9 +15,9 @@ final class StoredList implements UidCursor {
     private static final int FIRST_BATCH_ROWS = 16;
     private static final int BATCH_ROWS_MAX = 256;
 
-    private final StateStore store;
+    private final RowReader store;
     private final ByteString list;
-    private final BlockRanges blocks;
+    private final BlockRanges.View blocks;
     private final Period window;
     private final Order order;
     private final Deque<String> batch = new ArrayDeque<>();
@@ -25,7 +25,7 @@ final class StoredList implements UidCursor {
     private int rowsLeft;
     private boolean ended;
 
-    StoredList(StateStore store, ByteString list, BlockRanges blocks, Period window, Order order) {
+    StoredList(RowReader store, ByteString list, BlockRanges.View blocks, Period window, Order order) {
         this.store = store;
         this.list = list;
         this.blocks = blocks;

@@ -8,14 +8,14 @@ import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.row.HistoryRows;
 import io.surestate.statemachine.row.IndexRows;
 import io.surestate.statemachine.store.Family;
-import io.surestate.statemachine.store.StateStore;
+import io.surestate.statemachine.store.RowReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads the sums of usage and of losses, and what is not in them yet, as of one revision. As {@link HistoryReader}, never on the apply thread. */
-public record StoredSums(StateStore store, long revision) {
+public record StoredSums(RowReader store, long revision) {
     /** Sums are replaced in place, and this view is older than some that were read. A newer view can read them. */
     public static final class OutdatedViewException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -30,7 +30,7 @@ public record StoredSums(StateStore store, long revision) {
         return positionsAfter(store, IndexRows.releasedAllocations(), position, revision, limit);
     }
 
-    static List<String> positionsAfter(StateStore store, ByteString list, String after, long revision, int limit) {
+    static List<String> positionsAfter(RowReader store, ByteString list, String after, long revision, int limit) {
         List<String> positions = new ArrayList<>();
         String end = IndexRows.position(revision + 1, "");
         store.scan(Family.INDEX, list, StoredHistory.justAfter(IndexRows.entry(list, after)), (key, value) -> {

@@ -12,12 +12,13 @@ public final class IndexRows {
     /** This row says which revision the indexes have reached, and in which version of their format. */
     public static final ByteString REACHED = new KeyWriter(0).done();
 
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final int JOB = 1;
     private static final int TERM = 2;
     private static final int BLOCK = 3;
     private static final int ENDED = 4;
     private static final int RELEASED = 5;
+    private static final int RELEASED_WITHOUT_JOB = 6;
     private static final int PERIOD_BYTES = 2 * Long.BYTES;
 
     private IndexRows() {}
@@ -53,6 +54,11 @@ public final class IndexRows {
         return new KeyWriter(VERSION).number(revision).done();
     }
 
+    /** Returns the value of {@link #REACHED} in the format of 0.6.0, which lacks only {@link #releasedWithoutJob}. */
+    public static ByteString reachedInVersion2(long revision) {
+        return new KeyWriter(2).number(revision).done();
+    }
+
     /** Returns the prefix of the list of all finished jobs. */
     public static ByteString allJobs() {
         return new KeyWriter(JOB).done();
@@ -76,9 +82,18 @@ public final class IndexRows {
         return new KeyWriter(RELEASED).done();
     }
 
+    /** Returns the prefix of the same list for the allocations that belong to no job. */
+    public static ByteString releasedWithoutJob() {
+        return new KeyWriter(RELEASED_WITHOUT_JOB).done();
+    }
+
     /** Returns a text that sorts jobs or allocations by the revision at which they ended. */
     public static String position(long revision, String id) {
         return HexFormat.of().toHexDigits(revision) + "/" + id;
+    }
+
+    public static long revisionAt(String position) {
+        return HexFormat.fromHexDigitsToLong(position, 0, position.indexOf('/'));
     }
 
     public static String idAt(String position) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A store in memory, for simulations and tests. A checkpoint is one file with all rows. Any thread. */
-public final class InMemoryStateStore implements StateStore {
+public final class InMemoryStateStore implements StateStore, StateStore.ReadSnapshot {
     private static final String ROWS_NAME = "rows.bin";
 
     private final Map<Family, TreeMap<ByteString, ByteString>> rows = new EnumMap<>(Family.class);
@@ -63,6 +63,13 @@ public final class InMemoryStateStore implements StateStore {
         ByteString end = before.isEmpty() ? StateStore.prefixEnd(prefix) : before;
         NavigableMap<ByteString, ByteString> part = end.isEmpty() ? all : all.headMap(end, false);
         visit(part.descendingMap(), prefix, visitor);
+    }
+
+    @Override
+    public synchronized ReadSnapshot snapshot() {
+        InMemoryStateStore copy = new InMemoryStateStore();
+        rows.forEach((family, own) -> copy.family(family).putAll(own));
+        return copy;
     }
 
     @Override

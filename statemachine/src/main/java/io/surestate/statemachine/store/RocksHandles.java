@@ -30,6 +30,10 @@ import org.rocksdb.WriteOptions;
 /** An open RocksDB with all its native parts, each closed once and in the right order. Memory and open files are bounded. */
 final class RocksHandles implements AutoCloseable {
     private static final long CACHE_BYTES = 64L << 20;
+
+    /** A block that is larger than its shard is read anew for each lookup, and the files of 0.6.0 have filters of several megabytes. */
+    private static final int CACHE_SHARD_BITS = 1;
+
     private static final long WRITE_BUFFERS_BYTES = 48L << 20;
     private static final long WRITE_BUFFER_BYTES = 16L << 20;
     private static final int OPEN_FILES_MAX = 512;
@@ -88,7 +92,7 @@ final class RocksHandles implements AutoCloseable {
     }
 
     private RocksDB open(String directory) throws RocksDBException {
-        Cache cache = owned(new LRUCache(CACHE_BYTES));
+        Cache cache = owned(new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS));
         DBOptions options = owned(new DBOptions());
         options.setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -119,7 +123,12 @@ final class RocksHandles implements AutoCloseable {
         for (Family family : Family.values()) {
             byte[] name = family.label().getBytes(StandardCharsets.UTF_8);
             descriptors.add(new ColumnFamilyDescriptor(
-                    name, family == Family.HISTORY ? forHistory(familyOptions) : familyOptions));
+                    name,
+                    switch (family) {
+                        case HISTORY -> forHistory(familyOptions);
+                        case INDEX -> inSmallFiles(familyOptions);
+                        default -> familyOptions;
+                    }));
         }
         return RocksDB.open(options, directory, descriptors, handles);
     }
@@ -137,9 +146,13 @@ final class RocksHandles implements AutoCloseable {
      * then overlap no older ones, and move down the levels without being rewritten. A small first level keeps the one rewrite small.
      */
     private ColumnFamilyOptions forHistory(ColumnFamilyOptions common) {
+        return inSmallFiles(common).setMaxBytesForLevelBase(HISTORY_FILE_BYTES);
+    }
+
+    /** A lookup loads the whole filter of a file, so that must be small. Partitioned filters would escape the check of a file's checksums. */
+    private ColumnFamilyOptions inSmallFiles(ColumnFamilyOptions common) {
         return owned(new ColumnFamilyOptions(common))
                 .setSstPartitionerFactory(owned(new SstPartitionerFixedPrefixFactory(1)))
-                .setMaxBytesForLevelBase(HISTORY_FILE_BYTES)
                 .setTargetFileSizeBase(HISTORY_FILE_BYTES);
     }
 

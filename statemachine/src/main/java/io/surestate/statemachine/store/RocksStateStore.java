@@ -1,19 +1,21 @@
 package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.surestate.statemachine.state.value.Invariants;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
-import org.rocksdb.ColumnFamilyHandle;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
+import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -32,12 +34,15 @@ public final class RocksStateStore implements StateStore {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Object writeLock = new Object();
     private final RocksHandles handles;
+    private final RowReader present;
+    private final Set<Reader> snapshots = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesWritten = new AtomicLong();
     private final AtomicBoolean compacting = new AtomicBoolean();
     private boolean open = true;
 
     private RocksStateStore(RocksHandles handles) {
         this.handles = handles;
+        this.present = new Reader(null);
     }
 
     /** Opens or makes the store in a directory that no one else has open. */
@@ -47,41 +52,25 @@ public final class RocksStateStore implements StateStore {
 
     @Override
     public Optional<ByteString> get(Family family, ByteString key) {
-        return reading(() -> {
-            try {
-                return Optional.ofNullable(handles.db().get(handle(family), key.toByteArray()))
-                        .map(UnsafeByteOperations::unsafeWrap);
-            } catch (RocksDBException failed) {
-                throw new StoreException("read", failed);
-            }
-        });
+        return present.get(family, key);
     }
 
     @Override
     public void scan(Family family, ByteString prefix, ByteString from, RowVisitor visitor) {
-        ByteString start = ByteString.unsignedLexicographicalComparator().compare(from, prefix) > 0 ? from : prefix;
-        reading(() -> {
-            try (RocksIterator rows = handles.db().newIterator(handle(family))) {
-                rows.seek(start.toByteArray());
-                while (visit(rows, prefix, visitor)) {
-                    rows.next();
-                }
-            }
-            return true;
-        });
+        present.scan(family, prefix, from, visitor);
     }
 
     @Override
     public void scanBack(Family family, ByteString prefix, ByteString before, RowVisitor visitor) {
-        ByteString end = before.isEmpty() ? StateStore.prefixEnd(prefix) : before;
-        reading(() -> {
-            try (RocksIterator rows = handles.db().newIterator(handle(family))) {
-                seekBefore(rows, end);
-                while (visit(rows, prefix, visitor)) {
-                    rows.prev();
-                }
-            }
-            return true;
+        present.scanBack(family, prefix, before, visitor);
+    }
+
+    @Override
+    public ReadSnapshot snapshot() {
+        return reading(() -> {
+            Reader snapshot = new Reader(Objects.requireNonNull(handles.db().getSnapshot()));
+            snapshots.add(snapshot);
+            return snapshot;
         });
     }
 
@@ -151,6 +140,7 @@ public final class RocksStateStore implements StateStore {
         try {
             if (open) {
                 open = false;
+                snapshots.forEach(Reader::close);
                 handles.close();
             }
         } finally {
@@ -174,32 +164,45 @@ public final class RocksStateStore implements StateStore {
         }
     }
 
-    private ColumnFamilyHandle handle(Family family) {
-        return handles.family(family);
-    }
+    /** Reads under the lock that keeps the store open. */
+    private final class Reader implements ReadSnapshot {
+        private final RocksReader rows;
 
-    private static void seekBefore(RocksIterator rows, ByteString end) {
-        if (end.isEmpty()) {
-            rows.seekToLast();
-            return;
+        Reader(@Nullable Snapshot snapshot) {
+            this.rows = new RocksReader(handles, snapshot);
         }
-        rows.seekForPrev(end.toByteArray());
-        if (rows.isValid() && UnsafeByteOperations.unsafeWrap(rows.key()).equals(end)) {
-            rows.prev();
-        }
-    }
 
-    /** Returns whether there may be more. */
-    private static boolean visit(RocksIterator rows, ByteString prefix, RowVisitor visitor) {
-        if (!rows.isValid()) {
+        @Override
+        public Optional<ByteString> get(Family family, ByteString key) {
+            return reading(() -> rows.get(family, key));
+        }
+
+        @Override
+        public void scan(Family family, ByteString prefix, ByteString from, RowVisitor visitor) {
+            reading(() -> {
+                rows.scan(family, prefix, from, visitor);
+                return true;
+            });
+        }
+
+        @Override
+        public void scanBack(Family family, ByteString prefix, ByteString before, RowVisitor visitor) {
+            reading(() -> {
+                rows.scanBack(family, prefix, before, visitor);
+                return true;
+            });
+        }
+
+        @Override
+        public void close() {
+            lock.readLock().lock();
             try {
-                rows.status();
-            } catch (RocksDBException failed) {
-                throw new StoreException("scan", failed);
+                if (snapshots.remove(this)) {
+                    handles.db().releaseSnapshot(rows.snapshot());
+                }
+            } finally {
+                lock.readLock().unlock();
             }
-            return false;
         }
-        ByteString key = UnsafeByteOperations.unsafeWrap(rows.key());
-        return key.startsWith(prefix) && visitor.row(key, UnsafeByteOperations.unsafeWrap(rows.value()));
     }
 }

@@ -2,17 +2,16 @@ package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * An ordered key-value store, written in batches. One thread writes, any thread reads; {@link #close()} waits for readers,
  * and every call after it throws {@link IllegalStateException}. What was written is durable in a {@link #beginCheckpoint checkpoint} only.
  */
-public interface StateStore extends AutoCloseable {
-    /** Receives the rows of a scan. */
-    interface RowVisitor {
-        /** Returns whether to go on. */
-        boolean row(ByteString key, ByteString value);
+public interface StateStore extends RowReader, AutoCloseable {
+    /** Keeps the rows of one moment until it or its store is closed. Nobody may read it while or after it is closed. */
+    interface ReadSnapshot extends RowReader, AutoCloseable {
+        @Override
+        void close();
     }
 
     /** The slow half of a checkpoint, for any thread; writes go on meanwhile. */
@@ -24,13 +23,8 @@ public interface StateStore extends AutoCloseable {
         boolean finish();
     }
 
-    Optional<ByteString> get(Family family, ByteString key);
-
-    /** Rows whose key begins with the prefix and is at or after {@code from}, ascending in unsigned byte order. */
-    void scan(Family family, ByteString prefix, ByteString from, RowVisitor visitor);
-
-    /** Rows whose key begins with the prefix and is before {@code before} (empty = from the last on), descending. */
-    void scanBack(Family family, ByteString prefix, ByteString before, RowVisitor visitor);
+    /** Fixes the present rows for readers, between two writes. */
+    ReadSnapshot snapshot();
 
     /** Meanwhile readers may see a part of the batch; a checkpoint holds it whole. */
     void write(StoreBatch batch);

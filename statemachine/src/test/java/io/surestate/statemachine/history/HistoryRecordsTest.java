@@ -9,13 +9,22 @@ import io.surestate.log.v1.DeleteHistory;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.log.v1.SetHistoryLimits;
+import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
+import io.surestate.statemachine.row.IndexRows;
+import io.surestate.statemachine.store.Family;
+import io.surestate.statemachine.store.InMemoryStateStore;
+import io.surestate.statemachine.store.StateStore;
+import io.surestate.statemachine.store.StoreBatch;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class HistoryRecordsTest {
     private final TestCluster cluster = TestCluster.with("n1");
@@ -50,9 +59,7 @@ class HistoryRecordsTest {
     void anAllocationWithoutAJobIsARecordOfItsOwnOnceItIsReleased() {
         String job = cluster.start("a", Commands.gang(1)).getUid();
         cluster.run(Plans.commit(Plans.named("mine", Plans.on(cluster, "n1", Plans.core(3, 1_000)))));
-        assertThat(history().records().allocationsAfter("", 100).records())
-                .singleElement()
-                .satisfies(record -> assertThat(record.endedMillis()).isZero());
+        assertThat(history().records().allocationsAfter("", 100).records()).isEmpty();
 
         cluster.run(Plans.release("mine"));
         HistoryRecord released =
@@ -133,5 +140,58 @@ class HistoryRecordsTest {
                                 .setAgeMillis(ageMillis)
                                 .setBytes(bytes)))
                 .build();
+    }
+
+    private HistoryRecord finishJob() {
+        String uid = cluster.start("a", Commands.gang(3)).getUid();
+        cluster.reportAll(uid, TaskState.TASK_STATE_RUNNING);
+        cluster.reportAll(uid, TaskState.TASK_STATE_SUCCEEDED);
+        return history().records().jobsAfter("", 1_000).records().get(0);
+    }
+
+    @Test
+    void aViewKeepsWhatIsDeletedLaterAlsoAcrossACheckpoint(@TempDir Path directory) {
+        HistoryRecord job = finishJob();
+        HistoryReader older = history();
+        cluster.run(deletionOf(job, 0));
+        cluster.engine().checkpoint(directory.resolve("checkpoint"));
+
+        assertThat(history().job(job.id())).isEmpty();
+        assertThat(older.records().jobsAfter("", 1_000).records()).containsExactly(job);
+        assertThat(older.jobUids(Optional.empty(), new IndexRows.Period(0, Long.MAX_VALUE), Order.OLDEST_FIRST)
+                        .seek(Order.OLDEST_FIRST.start()))
+                .contains(job.id());
+    }
+
+    @Test
+    void allocationsComeInTheOrderOfTheirReleasesAlsoFromTheIndexOfTheReleaseBefore(@TempDir Path directory) {
+        cluster.run(Plans.commit(Plans.named("long", Plans.on(cluster, "n1", Plans.core(2, 1_000)))));
+        cluster.run(Plans.commit(Plans.named("short", Plans.on(cluster, "n1", Plans.core(3, 1_000)))));
+        cluster.run(Plans.release("short"));
+        cluster.run(Plans.release("long"));
+        List<HistoryRecord> records =
+                history().records().allocationsAfter("", 10).records();
+        assertThat(records)
+                .map(record -> history().changesOf(record.id(), 1).get(0).getName())
+                .containsExactly("short", "long");
+
+        cluster.engine().checkpoint(directory.resolve("checkpoint"));
+        StateStore store = InMemoryStateStore.open(directory.resolve("checkpoint"));
+        StoreBatch older = new StoreBatch();
+        records.forEach(record ->
+                older.delete(Family.INDEX, IndexRows.entry(IndexRows.releasedWithoutJob(), record.position())));
+        older.put(
+                Family.INDEX,
+                IndexRows.REACHED,
+                IndexRows.reachedInVersion2(cluster.state().revision()));
+        store.write(older);
+        try (StateEngine upgraded = StateEngine.open(store)) {
+            assertThat(upgraded.view()
+                            .history()
+                            .records()
+                            .allocationsAfter("", 10)
+                            .records())
+                    .isEqualTo(records);
+        }
     }
 }

@@ -15,12 +15,12 @@ import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.Envelope;
+import io.surestate.statemachine.cluster.Restore;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Placer;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
-import io.surestate.statemachine.region.RestoredJobs;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
 import java.util.List;
@@ -234,10 +234,14 @@ class SecondStartTest {
 
     @Test
     void restoreHoldsAJobWithNoRequeue() {
-        Job job = Job.newBuilder()
-                .setSpec(gang(1, LeaseEnd.LEASE_END_KEEP).setNoRequeue(true))
-                .build();
-        assertThat(RestoredJobs.inDoubt(job, 1).orElseThrow().getSpec().getHeld())
+        Job job = cluster.start("once", gang(1, LeaseEnd.LEASE_END_KEEP).setNoRequeue(true).build());
+        assertThat(cluster.state()
+                        .apply(new Restore("c2", "h2", 1_000).changes(cluster.state()))
+                        .job(job.getUid())
+                        .orElseThrow()
+                        .job()
+                        .getSpec()
+                        .getHeld())
                 .isTrue();
     }
 

@@ -309,6 +309,11 @@ class JobSearchTest {
         }
 
         @Override
+        public ReadSnapshot snapshot() {
+            return store.snapshot();
+        }
+
+        @Override
         public void write(StoreBatch batch) {
             store.write(batch);
         }

@@ -10,13 +10,16 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryRecord;
 import io.surestate.statemachine.history.HistoryRecords;
 import io.surestate.statemachine.row.HistoryRows;
+import io.surestate.statemachine.row.IndexRows;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
-/** Finds the history that is beyond the cluster's limits, oldest first. Reads the store: not for the leader loop. */
+/** Finds the history that is beyond the cluster's limits, in the order in which the records ended. Reads the store: not for the leader loop. */
 final class ExpiredHistory {
-    private static final int ALLOCATION_ROWS_READ = 5_000;
-    /** Greater than any id. */
+    private static final int ALLOCATIONS_READ = 2_000;
+    /** Greater than any position. */
     private static final String END = "~";
 
     private ExpiredHistory() {}
@@ -26,7 +29,7 @@ final class ExpiredHistory {
      *
      * @param command deletes what was found; without rows where there was nothing
      * @param more whether what comes after {@code reached} may be due too
-     * @param reached id of the record that was looked at last; empty = none
+     * @param reached position of the record that was looked at last; empty = none
      * @param awaitsLosses says that the next record is due, but not yet in the sums of losses
      */
     record Found(DeleteHistory command, boolean more, String reached, boolean awaitsLosses) {
@@ -35,12 +38,14 @@ final class ExpiredHistory {
         }
     }
 
-    /** @param after id of the record that was looked at last; empty = from the oldest on */
+    /** @param after position of the record that was looked at last; empty = from the oldest on */
     static Found next(StateView view, long nowMillis, String after) {
+        ClusterMeta meta = view.state().meta();
+        Function<HistoryRecord, String> turn = record -> turn(meta, nowMillis, record);
         HistoryRecords records = view.history().records();
         List<HistoryRecords.Page> pages = List.of(
                 records.jobsAfter(after, LogLimits.HISTORY_ROWS_DELETED_MAX),
-                records.allocationsAfter(after, ALLOCATION_ROWS_READ),
+                records.allocationsAfter(after, ALLOCATIONS_READ),
                 records.capacityChangesAfter(after, LogLimits.HISTORY_ROWS_DELETED_MAX));
         String end = pages.stream()
                 .map(page -> page.reached().isEmpty() ? END : page.reached())
@@ -48,17 +53,41 @@ final class ExpiredHistory {
                 .orElse(END);
         List<HistoryRecord> inOrder = pages.stream()
                 .flatMap(page -> page.records().stream())
-                .filter(record -> record.id().compareTo(end) <= 0)
-                .sorted(Comparator.comparing(HistoryRecord::id))
+                .filter(record ->
+                        record.endedMillis() != 0 && turn.apply(record).compareTo(end) <= 0)
+                .sorted(Comparator.comparing(turn))
                 .toList();
         return choose(view, nowMillis, after, inOrder, end);
     }
 
+    /**
+     * Returns the position at which a record is deleted. A job may hold allocations after it has finished, as when it is cancelled by force.
+     * It then waits for their turn, or until it is too old, or a record that ended later has been deleted.
+     */
+    private static String turn(ClusterMeta meta, long nowMillis, HistoryRecord record) {
+        boolean late = meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
+                && !record.lastRelease().isEmpty()
+                && IndexRows.revisionAt(record.lastRelease()) > IndexRows.revisionAt(record.position())
+                && record.endedMillis()
+                        > Math.max(meta.getHistoryMarks().getPurgedMillis(), endedBefore(meta, nowMillis));
+        return late ? record.lastRelease() : record.position();
+    }
+
+    private static long endedBefore(ClusterMeta meta, long nowMillis) {
+        long age = meta.getHistoryLimits().getAgeMillis();
+        return age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
+    }
+
     private static Found choose(StateView view, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
         ClusterMeta meta = view.state().meta();
-        NeededJobs needed = new NeededJobs(view, end);
+        NeededJobs needed = new NeededJobs(
+                view,
+                inOrder.stream()
+                        .map(HistoryRecord::id)
+                        .max(Comparator.naturalOrder())
+                        .orElse(""));
         long age = meta.getHistoryLimits().getAgeMillis();
-        long endedBefore = age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
+        long endedBefore = endedBefore(meta, nowMillis);
         long most = meta.getHistoryLimits().getBytes();
         long excess = most == 0 ? 0 : meta.getHistoryBytes() - most;
         DeleteHistory.Builder command = DeleteHistory.newBuilder()
@@ -67,12 +96,11 @@ final class ExpiredHistory {
         String reached = after;
         for (HistoryRecord record : inOrder) {
             // A record that a wrong clock dated in the future says nothing about those after it.
-            boolean misdated = age != 0 && record.createdMillis() > nowMillis + meta.getWallOffsetMillis();
-            if ((excess <= 0 && record.createdMillis() >= endedBefore && !misdated) || isUnsummed(meta, record)) {
+            boolean misdated = age != 0 && record.endedMillis() > nowMillis + meta.getWallOffsetMillis();
+            if ((excess <= 0 && record.endedMillis() >= endedBefore && !misdated) || isUnsummed(meta, record)) {
                 return new Found(command.build(), false, reached);
             }
-            if (record.endedMillis() != 0
-                    && (excess > 0 || record.endedMillis() < endedBefore)
+            if ((excess > 0 || record.endedMillis() < endedBefore)
                     && !needed.contains(record)
                     && !isUnsummedCapacity(meta, record)) {
                 if (isInUnsummedLosses(meta, nowMillis, record)) {
@@ -83,16 +111,16 @@ final class ExpiredHistory {
                                 ? record.createdMillis()
                                 : Math.min(command.getCreatedMillis(), record.createdMillis()));
                 command.addAllRows(record.rows())
-                        .setLastId(record.id())
+                        .setLastId(Collections.max(List.of(command.getLastId(), record.id())))
                         .setEndedMillis(Math.max(command.getEndedMillis(), record.endedMillis()))
                         .setBytes(command.getBytes() + record.bytes())
                         .setJobs(command.getJobs() + (record.isJob() && record.whole() ? 1 : 0));
                 excess -= record.bytes();
                 if (!record.whole()) {
-                    return new Found(command.build(), true, reached);
+                    return new Found(command.build(), true, after);
                 }
             }
-            reached = record.id();
+            reached = turn(meta, nowMillis, record);
             if (command.getRowsCount() >= LogLimits.HISTORY_ROWS_DELETED_MAX) {
                 return new Found(command.build(), true, reached);
             }

@@ -255,7 +255,7 @@ public final class SchedulingLoop implements Controller {
         long term = at.proposals().term();
         long now = at.clock().millis() + view.state().meta().getWallOffsetMillis();
         reader.execute(new HistoryScan(
-                view, now, reader, past -> at.proposals().onLoop(term, () -> present.learn(past))));
+                at.views(), view, now, reader, past -> at.proposals().onLoop(term, () -> present.learn(past))));
     }
 
     private void plan(ClusterQueue present, StateView view) {

@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.sums;
 
-import io.surestate.api.ClockSteps;
 import io.surestate.api.JobFilters;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -9,6 +8,7 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.LiveUsage;
+import io.surestate.api.v1.RestorePoint;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskUsage;
@@ -84,43 +84,41 @@ public final class AllocationUsages {
         long clusterTo = released
                 ? last.getChangedClusterMillis()
                 : nowMillis - view.state().meta().getWallOffsetMillis();
-        long millis = Math.min(Math.min(HELD_MILLIS_MAX, to), heldMillis(first, to, clusterTo, used));
-        return millis <= 0 ? List.of() : byModel(last, used, to - millis, to);
+        HeldTime time = new HeldTime(first, used.getMeasuredMillis());
+        for (RestorePoint restore : view.state().meta().getHistoryMarks().getRestoresList()) {
+            if (first.getRevision() < restore.getRevision()
+                    && (!released || last.getRevision() >= restore.getRevision())) {
+                time.interrupt(restore);
+            }
+        }
+        time.end(to, clusterTo);
+        return time.millis() == 0 ? List.of() : time.spread(byModel(last, used, time.millis()));
     }
 
-    /** A step of the wall clock changes no hours. */
-    private static long heldMillis(Allocation first, long toMillis, long clusterToMillis, TaskUsage used) {
-        long byWall = toMillis - first.getChangedMillis();
-        long byCluster = clusterToMillis - first.getChangedClusterMillis();
-        return first.getChangedClusterMillis() == 0
-                ? byWall
-                : byWall - ClockSteps.within(byWall, byCluster, used::getMeasuredMillis);
-    }
-
-    private List<Contribution> byModel(Allocation allocation, TaskUsage used, long from, long to) {
+    private List<Contribution> byModel(Allocation allocation, TaskUsage used, long millis) {
         long cores = allocation.getClaim().getCoresList().stream()
                 .mapToLong(CoreShare::getMilli)
                 .sum();
         Map<String, Long> models = milliByModel(allocation);
         double allDevices =
                 Math.max(1, models.values().stream().mapToLong(Long::longValue).sum());
-        long measured = Math.min(used.getDeviceMeasuredMillis(), to - from);
+        long measured = Math.min(used.getDeviceMeasuredMillis(), millis);
         UsageAmounts.Builder amounts = UsageAmounts.newBuilder()
-                .setCpuMillisHeld(Math.round(cores / MILLI * (to - from)))
+                .setCpuMillisHeld(Math.round(cores / MILLI * millis))
                 .setCpuMillisUsed(used.getCpuMillis())
                 .setCpuEnergyJoules(used.getCpuEnergyJoules());
         UsageKey key = keyOf(allocation);
         List<Contribution> parts = new ArrayList<>();
         models.forEach((model, milli) -> {
-            amounts.setDeviceMillisHeld(Math.round(milli / MILLI * (to - from)))
+            amounts.setDeviceMillisHeld(Math.round(milli / MILLI * millis))
                     .setDeviceMillisMeasured(Math.round(milli / MILLI * measured))
                     .setDeviceMillisUsed(Math.round(milli / MILLI * measured * used.getDeviceUseMilli() / MILLI))
                     .setEnergyJoules(Math.round(milli / allDevices * used.getEnergyJoules()));
             parts.add(new Contribution(
                     UsageAccount.USAGE_ACCOUNT_JOBS,
                     key.toBuilder().setModel(model).build(),
-                    from,
-                    to,
+                    0,
+                    millis,
                     amounts.build()));
             amounts.clear();
         });
@@ -137,12 +135,17 @@ public final class AllocationUsages {
         for (DeviceShare share : allocation.getClaim().getDevicesList()) {
             String model = devices.stream()
                     .filter(device -> device.getOrdinal() == share.getOrdinal())
-                    .map(device -> (device.getModel() + " " + device.getPartition()).strip())
+                    .map(AllocationUsages::modelOf)
                     .findFirst()
                     .orElse("");
             byModel.merge(model, (long) share.getMilli(), Long::sum);
         }
         return byModel.isEmpty() ? Map.of("", 0L) : byModel;
+    }
+
+    /** Returns the model under which the sums count a device. */
+    public static String modelOf(Device device) {
+        return (device.getModel() + " " + device.getPartition()).strip();
     }
 
     /** Returns the thousandths of devices that an allocation has. */

@@ -16,6 +16,7 @@ import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.search.JobSearch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -28,6 +29,8 @@ final class AttemptReport {
     private static final int TASKS_MAX = 1_000_000;
     private static final long BYTES_MAX = 512L << 20;
 
+    private record Ended(long millis, Attempt attempt) {}
+
     private AttemptReport() {}
 
     static ListFailingNodesResponse of(StateView view, long nowMillis) {
@@ -35,7 +38,7 @@ final class AttemptReport {
                 .setStartMillis(Math.max(0, nowMillis - WINDOW_MILLIS))
                 .build();
         JobSearch search = new JobSearch(view, recent, List.of(), JobSearch.Scope.FINISHED, Order.NEWEST_FIRST, "");
-        List<Attempt> attempts = new ArrayList<>();
+        List<Ended> attempts = new ArrayList<>();
         int tasksLeft = TASKS_MAX;
         while (!search.hasEnded() && !search.hasRead(JOBS_MAX, BYTES_MAX) && tasksLeft > 0) {
             Optional<Job> job = search.step().filter(found -> !JobGates.hasNeverStarted(found));
@@ -46,27 +49,32 @@ final class AttemptReport {
                 attempts.addAll(attempts(job.get(), tasks));
             }
         }
+        attempts.sort(Comparator.comparingLong(Ended::millis).reversed());
         return ListFailingNodesResponse.newBuilder()
-                .addAllNodes(FailingNodes.of(attempts).stream()
-                        .filter(found -> view.state().node(found.getNode()).isPresent())
-                        .toList())
+                .addAllNodes(
+                        FailingNodes.of(attempts.stream().map(Ended::attempt).toList()).stream()
+                                .filter(found ->
+                                        view.state().node(found.getNode()).isPresent())
+                                .toList())
                 .setAttempts(attempts.size())
                 .build();
     }
 
     /** A failure counts for all nodes of its gang, since the task that fails first is often not the one at fault. */
-    private static List<Attempt> attempts(Job job, List<Task> tasks) {
+    private static List<Ended> attempts(Job job, List<Task> tasks) {
         String user = JobFilters.owner(job);
         return tasks.stream()
                 .filter(task -> !task.getNode().isEmpty())
                 .collect(Collectors.groupingBy(Task::getAttempt, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .map(gang -> new Attempt(
-                        job.getUid(),
-                        user,
-                        gang.stream().map(Task::getNode).distinct().toList(),
-                        gang.stream().anyMatch(AttemptReport::hasFailed)))
+                .map(gang -> new Ended(
+                        gang.stream().mapToLong(Task::getFinishedMillis).max().orElseThrow(),
+                        new Attempt(
+                                job.getUid(),
+                                user,
+                                gang.stream().map(Task::getNode).distinct().toList(),
+                                gang.stream().anyMatch(AttemptReport::hasFailed))))
                 .toList();
     }
 

@@ -39,7 +39,11 @@ final class ReachReport {
                 .setRecordsKeptMillis(age)
                 .setDetailsKeptMillis(age);
         if (reach.getJobsPerDay() > 0 && meta.getHistoryLimits().getBytes() > 0) {
-            forecast(reach, view, ExpiredDetails.areDeletedFirst(meta));
+            // A history that is full may have got its jobs in less than a day.
+            long since = reach.getDetailsFromMillis() == 0
+                    ? 0
+                    : Math.max(marks.getPurgedMillis(), view.history().records().firstMillis(nowMillis));
+            forecast(reach, view, Math.min(DAY_MILLIS, nowMillis - since), ExpiredDetails.areDeletedFirst(meta));
         }
         return reach.build();
     }
@@ -53,7 +57,7 @@ final class ReachReport {
                 .count();
     }
 
-    private static void forecast(HistoryReach.Builder reach, StateView view, boolean trims) {
+    private static void forecast(HistoryReach.Builder reach, StateView view, long countedMillis, boolean trims) {
         List<Job> newest = view.history().jobsBefore("", JOBS_SAMPLED);
         double whole = newest.stream()
                 .mapToLong(job -> view.history().records().bytesOf(job, ROWS_PER_JOB_MAX))
@@ -65,7 +69,7 @@ final class ReachReport {
                 .orElse(0);
         HistoryLimits limits = view.state().meta().getHistoryLimits();
         // This is the size of a job times the time for which it fits.
-        double room = (double) limits.getBytes() / reach.getJobsPerDay() * DAY_MILLIS;
+        double room = (double) limits.getBytes() / reach.getJobsPerDay() * countedMillis;
         long longest = limits.getAgeMillis() == 0 ? LogLimits.HISTORY_AGE_MILLIS_MAX : limits.getAgeMillis();
         double records = Math.min((double) longest, room / (whole - details + details / ExpiredDetails.KEPT_DIVISOR));
         double withDetails = details == 0 ? records : Math.min(records, (room - records * (whole - details)) / details);

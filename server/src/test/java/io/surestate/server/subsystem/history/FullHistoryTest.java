@@ -8,6 +8,9 @@ import io.surestate.api.v1.HistoryMarks;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
+import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetHistoryLimits;
 import io.surestate.server.fixture.BatchCluster;
@@ -16,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills a history of 1Mi with jobs that end a minute apart. */
 class FullHistoryTest {
@@ -157,5 +162,35 @@ class FullHistoryTest {
         cluster.succeed("delayed");
         finish(5, true);
         assertThat(finished("job-0")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongJobOutlastsThoseThatEndedBeforeItsLastRelease(boolean cancelledByForce) {
+        limit(false);
+        cluster.submit("long", spec -> {});
+        cluster.submit("array", spec -> spec.getArrayBuilder().setIndices("0-1"));
+        cluster.succeed("array_1");
+        List<Task> tasks = cluster.tasks("long");
+        if (cancelledByForce) {
+            cluster.run(Envelope.newBuilder()
+                    .setCancelJob(CancelJob.newBuilder()
+                            .setTenant("default")
+                            .setJob("long")
+                            .setForce(true)));
+        }
+        finish(30, false);
+        cluster.report(tasks, report -> report.setState(TaskState.TASK_STATE_SUCCEEDED));
+        cluster.succeed("array_0");
+        finish(15, false);
+
+        assertThat(Stream.of("array_1", "job-5").map(this::finished)).allMatch(Optional::isEmpty);
+        assertThat(Stream.of("long", "array", "array_0").map(this::finished)).allMatch(Optional::isPresent);
+        assertThat(cluster.view().state().meta().getHistoryMarks().getPurgedMillis())
+                .isLessThan(finished("job-20").orElseThrow().getCreatedMillis());
+
+        finish(25, false);
+        assertThat(Stream.of("long", "array", "array_0").map(this::finished)).allMatch(Optional::isEmpty);
+        assertCountIsTrue();
     }
 }

@@ -261,8 +261,6 @@ class LossReportTest {
                 .extracting(LossShare::getName)
                 .containsExactly("gang");
 
-        // A restored cluster takes its nodes to be silent since the backup's last entry.
-        run(Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode("n1")));
         long end = cluster.inSeconds(0);
         LossStatement before = statement("");
         cluster.server.backUp(backup.resolve("b"));
