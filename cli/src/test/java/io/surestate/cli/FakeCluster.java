@@ -307,11 +307,12 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public void listJobEvents(ListJobEventsRequest request, StreamObserver<ListJobEventsResponse> caller) {
-            answer(caller, (ListJobEventsResponse) replies.getOrDefault(
-                    ListJobEventsRequest.class,
+            scripted(
+                    request,
+                    caller,
                     ListJobEventsResponse.newBuilder()
                             .addEvents(Samples.event())
-                            .build()));
+                            .build());
         }
 
         @Override

@@ -4,10 +4,11 @@ import com.google.protobuf.ByteString;
 import io.surestate.statemachine.state.value.Invariants;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -35,7 +36,7 @@ public final class RocksStateStore implements StateStore {
     private final Object writeLock = new Object();
     private final RocksHandles handles;
     private final RowReader present;
-    private final Set<Reader> snapshots = ConcurrentHashMap.newKeySet();
+    private final List<Reader> snapshots = Collections.synchronizedList(new ArrayList<>());
     private final AtomicLong bytesWritten = new AtomicLong();
     private final AtomicBoolean compacting = new AtomicBoolean();
     private boolean open = true;
@@ -140,7 +141,7 @@ public final class RocksStateStore implements StateStore {
         try {
             if (open) {
                 open = false;
-                snapshots.forEach(Reader::close);
+                List.copyOf(snapshots).forEach(Reader::close);
                 handles.close();
             }
         } finally {

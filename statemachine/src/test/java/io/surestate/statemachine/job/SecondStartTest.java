@@ -234,7 +234,8 @@ class SecondStartTest {
 
     @Test
     void restoreHoldsAJobWithNoRequeue() {
-        Job job = cluster.start("once", gang(1, LeaseEnd.LEASE_END_KEEP).setNoRequeue(true).build());
+        Job job = cluster.start(
+                "once", gang(1, LeaseEnd.LEASE_END_KEEP).setNoRequeue(true).build());
         assertThat(cluster.state()
                         .apply(new Restore("c2", "h2", 1_000).changes(cluster.state()))
                         .job(job.getUid())

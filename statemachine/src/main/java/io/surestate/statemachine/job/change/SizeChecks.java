@@ -6,7 +6,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobEdit;
 import io.surestate.statemachine.job.JobTimers;
-import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.query.PoolMembers;
 
 /** Keeps track of the jobs whose size the leader has yet to check against their classes, on the hardware of the node pools. */
 final class SizeChecks {
@@ -16,7 +16,7 @@ final class SizeChecks {
     static void request(StateTransaction txn, JobEdit edit) {
         if (txn.hasLevel(FeatureLevels.LATE_SIZE_CHECKS)
                 && !JobClasses.of(edit.job().getSpec()).isEmpty()
-                && !ResourceKinds.POOL.in(txn.state()).isEmpty()) {
+                && !PoolMembers.pools(txn.state()).isEmpty()) {
             edit.status().setSizeUnchecked(true);
         }
     }
