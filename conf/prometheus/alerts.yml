@@ -117,11 +117,11 @@ groups:
           summary: The {{ $labels.kind }} credential of {{ $labels.name }} expires within 30 days
           runbook_url: docs/operate/runbook.md#surestatecredentialexpiring
       - alert: SurestateCertificateUnusable
-        expr: surestate_tls_reload_failed == 1
+        expr: surestate_tls_reload_failed == 1 or surestate_login_tls_reload_failed == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The new certificate files of {{ $labels.instance }} are unusable
+          summary: The new certificate files of {{ or $labels.name $labels.instance }} are unusable
           runbook_url: docs/operate/runbook.md#surestatecertificateunusable
       - alert: SurestateInsecure
         expr: surestate_insecure == 1

@@ -11,17 +11,39 @@ import java.util.Optional;
  * <p>A hint may name a server that is not in the list; when it fails, the list takes over again.
  */
 public final class Endpoints {
-    private final List<Endpoint> listed;
+    /** A fallback is probably gone, and may cost a timeout that must not delay each election. */
+    private static final int ROUNDS_PER_FALLBACK = 4;
+
+    private volatile List<Endpoint> listed;
+    private List<Endpoint> fallbacks = List.of();
+    private long rounds;
     private int position;
     private Optional<Endpoint> hinted = Optional.empty();
     /** The last unresponsive server; others may still name it as leader until the next election. */
     private Optional<Endpoint> silent = Optional.empty();
 
     public Endpoints(List<Endpoint> listed) {
+        this.listed = nonEmpty(listed);
+    }
+
+    private static List<Endpoint> nonEmpty(List<Endpoint> listed) {
         if (listed.isEmpty()) {
             throw new IllegalArgumentException("servers: empty (expected: at least one host:port)");
         }
-        this.listed = List.copyOf(listed);
+        return List.copyOf(listed);
+    }
+
+    /**
+     * Replaces the list. The current server stays in use until it fails.
+     *
+     * @param fallbacks are tried one at a time, after every few rounds over the list
+     */
+    public synchronized void replace(List<Endpoint> servers, List<Endpoint> fallbacks) {
+        Endpoint inUse = current();
+        listed = nonEmpty(servers);
+        this.fallbacks = List.copyOf(fallbacks);
+        position = Math.max(0, listed.indexOf(inUse));
+        hinted = listed.contains(inUse) ? Optional.empty() : Optional.of(inUse);
     }
 
     public List<Endpoint> listed() {
@@ -79,6 +101,9 @@ public final class Endpoints {
             hinted = Optional.empty();
         } else {
             position = (position + 1) % listed.size();
+            if (position == 0 && !fallbacks.isEmpty() && ++rounds % ROUNDS_PER_FALLBACK == 0) {
+                hinted = Optional.of(fallbacks.get(Math.floorMod(rounds / ROUNDS_PER_FALLBACK, fallbacks.size())));
+            }
         }
     }
 }

@@ -105,7 +105,7 @@ final class AgentAssembly {
         this.segments = DriverAssembly.segments(agent, settings);
         this.logins =
                 agent.tls().map(tls -> new LoginStage(LoginStage.SOCKET, settings.servers(), tls, threads.commands()));
-        this.client = agent.newClient();
+        this.client = agent.connection().newClient();
         this.exec = new TaskExec(ContainersAssembly.stepImages(agent.config(), settings), scans.table());
         this.steps = StepsAssembly.of(agent, settings, identity, exec, clock);
     }
@@ -171,7 +171,8 @@ final class AgentAssembly {
         AgentCore core = new AgentCore(
                 identity,
                 new AgentCore.Parts(
-                        AttestationAssembly.around(link, agent.config(), agent.tls(), agent.dataDir(), threads),
+                        AttestationAssembly.around(
+                                agent.connection().around(link), agent.config(), agent.tls(), agent.dataDir(), threads),
                         runner,
                         watchdog(ownWatchdog),
                         new TaskStreams(

@@ -4,21 +4,15 @@ import static io.surestate.agent.AgentConfig.set;
 
 import com.google.protobuf.ByteString;
 import io.surestate.agent.core.AgentIdentity;
-import io.surestate.client.ClusterClient;
-import io.surestate.client.Credentials;
-import io.surestate.client.Endpoint;
 import io.surestate.daemon.Program;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What all parts of one agent are built from.
@@ -26,10 +20,14 @@ import org.slf4j.LoggerFactory;
  * @param tls empty = the agent speaks plaintext
  */
 record AgentContext(
-        AgentConfig config, DataDir dataDir, Optional<TlsStore> tls, AgentThreads threads, RandomGenerator random) {
+        AgentConfig config,
+        DataDir dataDir,
+        Optional<TlsStore> tls,
+        AgentThreads threads,
+        RandomGenerator random,
+        ConnectionAssembly connection) {
     static final Path PROC = Path.of("/proc");
 
-    private static final Logger LOG = LoggerFactory.getLogger(AgentContext.class);
     private static final int PROGRAM_OUTPUT_BYTES_MAX = 8 << 20;
 
     /**
@@ -37,14 +35,16 @@ record AgentContext(
      *
      * @param polls how many polls of devices may block at one time
      */
-    static AgentContext of(AgentConfig config, DataDir dataDir, RandomGenerator random, int polls) {
+    static AgentContext of(AgentConfig config, DataDir dataDir, RandomGenerator random, int polls) throws IOException {
         Optional<TlsStore> tls = Optional.ofNullable(config.tls()).map(TlsStore::ofAgent);
-        AgentThreads threads = new AgentThreads(polls);
-        tls.ifPresent(store -> {
-            LOG.info("TLS enabled: {}", store);
-            threads.repeat("tls", store::reload, TlsStore.RELOAD_MILLIS);
-        });
-        return new AgentContext(config, dataDir, tls, threads, random);
+        AgentThreads threads = new AgentThreads(polls + ConnectionAssembly.POLLS);
+        return new AgentContext(
+                config,
+                dataDir,
+                tls,
+                threads,
+                random,
+                new ConnectionAssembly(config, dataDir.path().resolve("lib"), tls, threads, random));
     }
 
     /** A file or directory in the data directory. */
@@ -64,12 +64,6 @@ record AgentContext(
     static Program.Bounds programBounds(AgentConfig config) {
         AgentConfig.Discovery how = set(config.discovery());
         return new Program.Bounds(set(how.programPath()), set(how.programLimit()), PROGRAM_OUTPUT_BYTES_MAX);
-    }
-
-    ClusterClient newClient() {
-        List<Endpoint> servers =
-                set(config.servers()).stream().map(Endpoint::parse).toList();
-        return new ClusterClient(servers, random, tls.map(Credentials::tls).orElseGet(Credentials::plaintext));
     }
 
     AgentIdentity newIdentity(String nodeName, String nodeId, ByteString jobTokenKey) throws IOException {

@@ -67,7 +67,7 @@ final class DriverAssembly {
                             + " (expected: none, as the agent does not run as root or setpriv and unshare of util-linux are missing)");
         }
         Path checkpointDir = Path.of(set(config.checkpointDir())).toAbsolutePath();
-        SandboxPolicy sandbox = sandboxPolicy(config, found, identity);
+        SandboxPolicy sandbox = sandboxPolicy(agent, found, identity);
         return new DriverSettings(
                 agent.dataDir().tasks(),
                 agent.data("lib"),
@@ -89,7 +89,7 @@ final class DriverAssembly {
                         .map(pipes ->
                                 new MpsDaemon(Path.of(pipes), AgentContext.PROC, AgentContext.programBounds(config))),
                 PortRange.parse("masterPorts", set(config.masterPorts())),
-                set(config.servers()),
+                agent.connection()::servers,
                 set(config.retention()).policy(),
                 new SharedFileSystems(
                         new FileHelpers(agent.data("lib").resolve(Spawner.LAUNCHER), found.privileged()),
@@ -98,7 +98,8 @@ final class DriverAssembly {
                         agent.threads().workers()));
     }
 
-    private static SandboxPolicy sandboxPolicy(AgentConfig config, Tools tools, AgentIdentity identity) {
+    private static SandboxPolicy sandboxPolicy(AgentContext agent, Tools tools, AgentIdentity identity) {
+        AgentConfig config = agent.config();
         AgentConfig.Drivers drivers = set(config.drivers());
         Optional<TlsFiles> files = Optional.ofNullable(config.tls());
         return new SandboxPolicy(
@@ -109,7 +110,7 @@ final class DriverAssembly {
                 set(drivers.isolateJobs()),
                 files.map(TlsFiles::key).stream().toList(),
                 ContainersAssembly.allowed(drivers.mounts()).roots(),
-                files.map(own -> new JobCredentials(identity.jobTokenKey(), own.ca())));
+                agent.tls().map(store -> new JobCredentials(identity.jobTokenKey(), store)));
     }
 
     private static Isolation isolation(AgentConfig.Drivers drivers, String nodeId, Supplier<NodeSpec> node)

@@ -49,7 +49,7 @@ final class FakeNodesAssembly {
         List<AgentCore> cores = new ArrayList<>();
         for (int number = 0; number < nodes.count(); number++) {
             if (number % STREAMS_PER_CONNECTION == 0) {
-                clients.add(agent.newClient());
+                clients.add(agent.connection().newClient());
             }
             GrpcAgentLink link = new GrpcAgentLink(
                     clients.get(clients.size() - 1), agent.threads().agent(), clock);
@@ -64,7 +64,7 @@ final class FakeNodesAssembly {
             cores.add(new AgentCore(
                     agent.newIdentity(FakeNodes.name(number), prefix + String.format("%08x", number), ByteString.EMPTY),
                     new AgentCore.Parts(
-                            link,
+                            agent.connection().around(link),
                             new TaskRunner(driver, List.of(power, new ReadinessStage(Prober.SIMULATED))),
                             new SimulatedWatchdog(),
                             new SimulatedStreams(output, link::channel),

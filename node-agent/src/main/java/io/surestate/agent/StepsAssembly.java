@@ -16,8 +16,6 @@ import io.surestate.api.JobTokens;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.client.ClusterClient;
-import io.surestate.client.Credentials;
-import io.surestate.client.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -43,8 +41,7 @@ final class StepsAssembly {
                 clock,
                 threads);
         return new StepServer(
-                directory ->
-                        new ExecReaper(directory, exec, task -> jobClient(agent, settings, identity, task), threads),
+                directory -> new ExecReaper(directory, exec, task -> jobClient(agent, identity, task), threads),
                 service::directory,
                 new SrunAllowance(
                         Suppliers.memoize(() -> allowanceBytes(settings))::get,
@@ -75,20 +72,14 @@ final class StepsAssembly {
         }
     }
 
-    /** Returns a client with the credentials that the task has itself. */
-    private static ClusterClient jobClient(
-            AgentContext agent, DriverSettings settings, AgentIdentity identity, DesiredTask task) {
-        Credentials credentials = Optional.ofNullable(agent.config().tls())
-                .map(files -> Credentials.tls(files.ca()))
-                .orElseGet(Credentials::plaintext);
-        if (credentials.encrypted() && !task.getPrincipal().isEmpty()) {
-            String token = JobTokens.issue(
-                    identity.jobTokenKey().toByteArray(),
-                    task.getAllocation().getNode(),
-                    task.getAllocation().getTask().getJobUid());
-            credentials = credentials.withToken(() -> token);
-        }
-        return new ClusterClient(
-                settings.servers().stream().map(Endpoint::parse).toList(), agent.random(), credentials);
+    /** Returns a client with the token that the task has itself. */
+    private static ClusterClient jobClient(AgentContext agent, AgentIdentity identity, DesiredTask task) {
+        return agent.tls().isEmpty() || task.getPrincipal().isEmpty()
+                ? agent.connection().newClient()
+                : agent.connection()
+                        .newClient(JobTokens.issue(
+                                identity.jobTokenKey().toByteArray(),
+                                task.getAllocation().getNode(),
+                                task.getAllocation().getTask().getJobUid()));
     }
 }

@@ -34,6 +34,7 @@ import io.surestate.server.subsystem.backup.BackupSubsystem;
 import io.surestate.server.subsystem.cluster.ClusterSubsystem;
 import io.surestate.server.subsystem.cluster.DivergenceSubsystem;
 import io.surestate.server.subsystem.diagnostics.DiagnosticsSubsystem;
+import io.surestate.server.subsystem.discovery.DiscoverySubsystem;
 import io.surestate.server.subsystem.endpoints.EndpointsSubsystem;
 import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.JobSubsystem;
@@ -137,7 +138,9 @@ public final class ServerAssembly implements AutoCloseable {
         ServerContext server = context(memory);
 
         AccessAssembly access = new AccessAssembly(config, tls.map(ServerTls::store), server);
-        NodeSubsystem nodes = new NodeSubsystem(server, core.agents(), core.migration()::reason, access.jobTokenKeys());
+        DiscoverySubsystem discovery = new DiscoverySubsystem(server, tls.map(ServerTls::store));
+        NodeSubsystem nodes = new NodeSubsystem(
+                server, core.agents(), core.migration()::reason, access.jobTokenKeys(), discovery.agents());
         DivergenceMonitor divergence = replication.divergenceMonitor();
         MonitoringSubsystem monitoring =
                 new MonitoringSubsystem(server, replication.metrics(stateBytesMax), core.scheduling()::topology);
@@ -195,6 +198,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new ClusterSubsystem(server, replication.replica(divergence::reported)),
                 new BackupSubsystem(server, config.backup(), replication.backupWriter()),
                 new DivergenceSubsystem(server, divergence),
+                discovery,
                 monitoring,
                 new DiagnosticsSubsystem(server, () -> ConfigFile.write(config)),
                 access);
@@ -297,7 +301,6 @@ public final class ServerAssembly implements AutoCloseable {
         beginTransport();
         replication.start();
         phases.end("log");
-        transport().watchCertificates();
         subsystems.forEach(Subsystem::start);
         transport().listen();
         phases.listening();

@@ -20,7 +20,6 @@ import io.surestate.server.metrics.RequestMetrics;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
-import io.surestate.server.subsystem.monitoring.TlsMetrics;
 import io.surestate.server.transport.commands.CommandsService;
 import io.surestate.server.transport.console.WebConsole;
 import io.surestate.server.transport.grpc.CallOwner;
@@ -30,24 +29,20 @@ import io.surestate.server.transport.http.HttpEndpoint;
 import io.surestate.server.transport.rest.RestApi;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.tls.TlsContexts;
-import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Serves the subsystems' services and routes on the client port and the HTTP port, behind access control. */
 final class TransportAssembly implements AutoCloseable {
     private final ServerConfig config;
-    private final Optional<ServerTls> tls;
-    private final ServerContext server;
+
     private final HealthStatusManager health = new HealthStatusManager();
     private final Server grpc;
     private final HttpEndpoint http;
@@ -61,8 +56,7 @@ final class TransportAssembly implements AutoCloseable {
             MonitoringSubsystem monitoring,
             List<Subsystem> subsystems) {
         this.config = config;
-        this.tls = tls;
-        this.server = server;
+
         long messageBytes = MemoryLimits.ofThisProcess().clientMessages();
         Executor requests = server.threads().requests();
         RequestMetrics requestMetrics = new RequestMetrics(server.meters());
@@ -114,25 +108,6 @@ final class TransportAssembly implements AutoCloseable {
 
     private static InetSocketAddress address(String hostPort) {
         return new InetSocketAddress(ServerConfig.host(hostPort), ServerConfig.port(hostPort));
-    }
-
-    /** Reloads the certificates when their files change. */
-    void watchCertificates() {
-        tls.map(ServerTls::store).ifPresent(store -> {
-            server.meters().collect(samples -> TlsMetrics.sample(store, samples));
-            server.threads()
-                    .timers("surestate-tls", 1)
-                    .scheduleWithFixedDelay(
-                            () -> reload(store), TlsStore.RELOAD_MILLIS, TlsStore.RELOAD_MILLIS, TimeUnit.MILLISECONDS);
-        });
-    }
-
-    private void reload(TlsStore store) {
-        Optional<X509Certificate> before = store.certificate();
-        store.reload();
-        if (!before.equals(store.certificate())) {
-            server.channels().reconnect();
-        }
     }
 
     void listen() {

@@ -8,6 +8,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -77,6 +78,11 @@ public final class Certificates {
 
     public static Instant expiry(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant();
+    }
+
+    /** Returns when the first of these certificates expires, or nothing if there is none. */
+    public static Optional<Instant> firstExpiry(List<X509Certificate> certificates) {
+        return certificates.stream().map(Certificates::expiry).min(Comparator.naturalOrder());
     }
 
     /** Why the certificate is not valid at that time. */

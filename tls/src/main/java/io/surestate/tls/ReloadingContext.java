@@ -51,7 +51,10 @@ final class ReloadingContext extends SSLContextSpi {
         ContextVersion now = newest();
         SSLEngine engine = now.context.createSSLEngine(host, port);
         engine.setEnabledProtocols(new String[] {TlsContexts.PROTOCOL});
-        return new ReverifyingEngine(engine, now, this::newest, failures);
+        return new ReverifyingEngine(engine, now, this::newest, failure -> {
+            store.recordConnectionFailure();
+            failures.accept(failure);
+        });
     }
 
     @Override

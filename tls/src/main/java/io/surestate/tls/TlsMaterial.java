@@ -2,6 +2,7 @@ package io.surestate.tls;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -14,6 +15,17 @@ record TlsMaterial(List<X509Certificate> authorities, Optional<CertifiedKey> own
 
     Optional<String> issuerProblem() {
         return own.flatMap(key -> Certificates.issuerProblem(key.chain(), authorities));
+    }
+
+    /** Returns the longest-lived of the authorities that have signed a part of the own chain. */
+    Optional<X509Certificate> anchor() {
+        return own.flatMap(key -> authorities.stream()
+                .filter(ca -> key.chain().stream().anyMatch(link -> Certificates.isSignedBy(link, ca)))
+                .max(Comparator.comparing(Certificates::expiry)));
+    }
+
+    X509Certificate certificate() {
+        return own.orElseThrow().certificate();
     }
 
     @Override

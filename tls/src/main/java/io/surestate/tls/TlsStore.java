@@ -5,8 +5,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,8 @@ public final class TlsStore {
     private final List<Path> files;
     private final Supplier<TlsMaterial> reader;
     private List<String> contents;
+    private volatile boolean hasReloader;
+    private final AtomicBoolean connectionFailed = new AtomicBoolean();
     private volatile TlsMaterial current;
     private volatile String reloadProblem = "";
 
@@ -76,12 +81,23 @@ public final class TlsStore {
         });
     }
 
-    /** Uses the files if they have changed and are usable. Each problem is logged once. */
-    public synchronized void reload() {
+    /** Uses the files if they have changed and are usable, unless a {@link CertificateReloader} decides that. */
+    public void reload() {
+        if (!hasReloader) {
+            reload(this::use);
+        }
+    }
+
+    /** Passes changed files to {@code adopt}, which may throw {@link TlsException}. Each problem is logged once. */
+    synchronized void reload(Consumer<TlsMaterial> adopt) {
         try {
             List<String> found = contents();
             if (!found.equals(contents)) {
-                replace(reader.get());
+                // A part of the files may be adopted, so the previous files count as a change from now on.
+                contents = List.of();
+                TlsMaterial next = reader.get();
+                requireValid(next);
+                adopt.accept(next);
                 contents = found;
             }
             reloadProblem = "";
@@ -94,14 +110,32 @@ public final class TlsStore {
         }
     }
 
-    private void replace(TlsMaterial next) {
+    private void requireValid(TlsMaterial next) {
         Instant now = Instant.now();
         Optional<String> invalid = next.validityProblem(now);
         if (invalid.isPresent() && current.validityProblem(now).isEmpty()) {
             throw new TlsException(invalid.get());
         }
-        current = next;
-        LOG.info("TLS reloaded: {}", next);
+    }
+
+    void use(TlsMaterial next) {
+        if (!next.equals(current)) {
+            current = next;
+            LOG.info("TLS reloaded: {}", next);
+        }
+    }
+
+    void leaveToReloader() {
+        hasReloader = true;
+    }
+
+    void recordConnectionFailure() {
+        connectionFailed.set(true);
+    }
+
+    /** Returns whether a connection has failed since the last call. */
+    boolean takeConnectionFailure() {
+        return connectionFailed.getAndSet(false);
     }
 
     private List<String> contents() {
@@ -119,6 +153,13 @@ public final class TlsStore {
 
     public Optional<X509Certificate> certificate() {
         return current.own().map(CertifiedKey::certificate);
+    }
+
+    /** Returns the certificate, its intermediates, and the longest-lived of the trusted authorities that have signed one of them. */
+    public List<X509Certificate> certificationPath() {
+        TlsMaterial material = current;
+        return Stream.concat(material.own().stream().flatMap(key -> key.chain().stream()), material.anchor().stream())
+                .toList();
     }
 
     public Optional<CertifiedKey> key() {

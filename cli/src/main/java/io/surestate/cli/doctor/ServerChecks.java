@@ -115,8 +115,13 @@ final class ServerChecks {
             problems.add(Finding.error(
                     "certificates",
                     "the certificate files of " + id + " are unusable",
-                    "It would not start again; its log names the file"));
+                    "Do not restart it; \"TLS reload failed\" in its log says why"));
         }
+        server.getLoginsWithFailedReloadList()
+                .forEach(host -> problems.add(Finding.warning(
+                        "certificates",
+                        "the certificate files of the login host " + host + " are unusable",
+                        "Do not restart surestate-login; its log says why")));
         expiry("the certificate of " + id, server.getCertificateExpiresMillis(), server, 30, "ssctl cluster renew")
                 .ifPresent(problems);
         expiry("the authority of " + id, server.getAuthorityExpiresMillis(), server, 90, "ssctl cluster rotate-ca")

@@ -61,7 +61,11 @@ class LoginServiceTest {
 
     private LoginReplies replies() {
         return new LoginReplies(
-                List.of("a:1", "b:2"), tls, uid -> new UnixAccount("user" + uid, groups), () -> now, lookups::add);
+                () -> List.of("a:1", "b:2"),
+                tls,
+                uid -> new UnixAccount("user" + uid, groups),
+                () -> now,
+                lookups::add);
     }
 
     private LoginToken token(String reply) throws GeneralSecurityException {
@@ -73,14 +77,14 @@ class LoginServiceTest {
     void theSocketNamesItsPeerAndReplacesThatOfAnEarlierProcess() throws IOException, GeneralSecurityException {
         Path path = directory.resolve("run/socket");
         LoginReplies.Directory anybody = uid -> new UnixAccount("user" + uid, groups);
-        LoginSocket.open(path, List.of("a:1"), tls, anybody).close();
+        LoginSocket.open(path, () -> List.of("a:1"), tls, anybody).close();
 
-        try (LoginSocket socket = LoginSocket.open(path, List.of("a:1", "b:2"), tls, anybody);
+        try (LoginSocket socket = LoginSocket.open(path, () -> List.of("a:1", "b:2"), tls, anybody);
                 SocketChannel silent = SocketChannel.open(UnixDomainSocketAddress.of(path));
                 SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
             String reply = new String(Channels.newInputStream(client).readAllBytes(), UTF_8);
 
-            assertThatThrownBy(() -> LoginSocket.open(path, List.of("c:3"), tls, anybody))
+            assertThatThrownBy(() -> LoginSocket.open(path, () -> List.of("c:3"), tls, anybody))
                     .hasMessageContaining("another login service");
             assertThat(reply).startsWith("server=a:1,b:2\nca=").endsWith("refresh=60\n");
             assertThat(token(reply).account()).isEqualTo("user" + Files.getAttribute(directory, "unix:uid"));
@@ -141,7 +145,7 @@ class LoginServiceTest {
                     PosixFilePermissions.fromString("rwx------"));
         }
         Program.Bounds bounds = new Program.Bounds(directory + ":/usr/bin:/bin", limit, 1_024);
-        return new LoginReplies(List.of("a:1"), tls, uid -> UnixAccount.of(uid, bounds), () -> now, Runnable::run)
+        return new LoginReplies(() -> List.of("a:1"), tls, uid -> UnixAccount.of(uid, bounds), () -> now, Runnable::run)
                 .of(2_001)
                 .join();
     }

@@ -2,6 +2,7 @@ package io.surestate.command.connect;
 
 import io.surestate.api.HostPort;
 import io.surestate.client.Endpoint;
+import io.surestate.client.discovery.ServerAddresses;
 import io.surestate.command.CliException;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ record ServerSetting(UserFiles files) {
         }
         String variable = files.variable(VARIABLE);
         if (!variable.isEmpty()) {
-            return Optional.of(parse(VARIABLE, variable));
+            return Optional.of(NodeServers.update(
+                    parse(VARIABLE, variable), files.variable(ServerAddresses.FILE_VARIABLE), files.caller()));
         }
         String configured = files.config().serverOrEmpty();
         return configured.isEmpty() ? Optional.empty() : Optional.of(parse(files.file() + ": server", configured));

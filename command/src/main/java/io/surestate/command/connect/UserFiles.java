@@ -66,6 +66,10 @@ final class UserFiles {
         return isNamed() ? Path.of(variable(VARIABLE)) : directory().resolve("config.yaml");
     }
 
+    Caller caller() {
+        return caller;
+    }
+
     boolean isNamed() {
         return !variable(VARIABLE).isEmpty();
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Makes the reply for each account: lines of {@code KEY=VALUE} with the servers, the authority and a token, or with an error.
@@ -44,15 +45,16 @@ public final class LoginReplies {
 
     private record Reply(String text, Instant made, Duration reuse) {}
 
-    private final List<String> servers;
+    private final Supplier<List<String>> servers;
     private final TlsStore tls;
     private final Directory directory;
     private final InstantSource time;
     private final Executor lookups;
     private final Map<Long, CompletableFuture<Reply>> byAccount = new HashMap<>();
 
-    public LoginReplies(List<String> servers, TlsStore tls, Directory directory, InstantSource time, Executor lookups) {
-        this.servers = List.copyOf(servers);
+    public LoginReplies(
+            Supplier<List<String>> servers, TlsStore tls, Directory directory, InstantSource time, Executor lookups) {
+        this.servers = servers;
         this.tls = tls;
         this.directory = directory;
         this.time = time;
@@ -96,8 +98,8 @@ public final class LoginReplies {
             String authorities = Base64.getEncoder()
                     .encodeToString(Pem.encode(tls.authorities()).getBytes(UTF_8));
             return new Reply(
-                    "server=" + String.join(",", servers) + "\nca=" + authorities + "\ntoken=" + token + "\nrefresh="
-                            + REFRESH.toSeconds() + "\n",
+                    "server=" + String.join(",", servers.get()) + "\nca=" + authorities + "\ntoken=" + token
+                            + "\nrefresh=" + REFRESH.toSeconds() + "\n",
                     now,
                     TOKEN_REUSE);
         } catch (InterruptedIOException slow) {

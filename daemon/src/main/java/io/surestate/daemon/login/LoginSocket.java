@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,12 +54,13 @@ public final class LoginSocket implements AutoCloseable {
     }
 
     /** Listens at a path that every account can reach. It replaces a socket that an earlier process has left. */
-    public static LoginSocket open(Path path, List<String> servers, TlsStore tls) throws IOException {
+    public static LoginSocket open(Path path, Supplier<List<String>> servers, TlsStore tls) throws IOException {
         return open(path, servers, tls, UnixAccount::of);
     }
 
     /** With another name service. */
-    public static LoginSocket open(Path path, List<String> servers, TlsStore tls, LoginReplies.Directory directory)
+    public static LoginSocket open(
+            Path path, Supplier<List<String>> servers, TlsStore tls, LoginReplies.Directory directory)
             throws IOException {
         Path parent = path.toAbsolutePath().resolveSibling("");
         if (Files.notExists(parent)) {

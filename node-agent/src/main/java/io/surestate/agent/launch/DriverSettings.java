@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The directories, accounts and isolation with which this node runs tasks.
@@ -31,7 +32,7 @@ import java.util.Optional;
  * @param containers runs those that have an image; empty = they are refused
  * @param mps enforces shares of GPUs; empty = they are not enforced
  * @param masterPorts where rank 0 of a gang may listen
- * @param servers of the cluster
+ * @param servers gives the present ones of the cluster
  * @param shares reaches the paths of users
  */
 public record DriverSettings(
@@ -50,12 +51,11 @@ public record DriverSettings(
         Optional<Containers> containers,
         Optional<MpsDaemon> mps,
         PortRange masterPorts,
-        List<String> servers,
+        Supplier<List<String>> servers,
         RetentionPolicy retention,
         SharedFileSystems shares) {
-    public DriverSettings {
-        servers = List.copyOf(servers);
-    }
+    /** This file in {@code scriptsDir} has the present servers. */
+    public static final String SERVERS_FILE = "servers";
 
     public String token(DesiredTask task) {
         return ProcessTable.token(

@@ -5,6 +5,8 @@ import io.surestate.agent.host.Account;
 import io.surestate.api.JobTokens;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.tls.Pem;
+import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,17 +16,17 @@ import java.util.List;
 /** Gives {@code surestate-mpi-launch} a token that is valid for its own job only. Immutable. */
 public final class JobCredentials {
     private final ByteString key;
-    private final Path ca;
+    private final TlsStore tls;
 
     /** @param key signs the tokens; the agent sends it to the leader when it registers */
-    public JobCredentials(ByteString key, Path ca) {
+    public JobCredentials(ByteString key, TlsStore tls) {
         this.key = key;
-        this.ca = ca;
+        this.tls = tls;
     }
 
     /** All that an anonymous job needs, in a cluster with TLS but no authentication. */
     Path writeCa(Path directory) throws IOException {
-        return Files.write(directory.resolve("ca.pem"), Files.readAllBytes(ca));
+        return Files.writeString(directory.resolve("ca.pem"), Pem.encode(tls.authorities()));
     }
 
     /** Must precede the task's first access to the directory. */

@@ -25,6 +25,7 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NetworkMode;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.client.discovery.ServerAddresses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -326,7 +327,10 @@ public final class TaskStart {
             usual.replace("SLURM_JOB_GPUS", devices.ordinals());
         }
         usual.putAll(VisibleDevices.indexes(devices));
-        usual.put("SSCTL_SERVER", String.join(",", settings.servers()));
+        usual.put("SSCTL_SERVER", String.join(",", settings.servers().get()));
+        usual.put(
+                ServerAddresses.FILE_VARIABLE,
+                settings.scriptsDir().resolve(DriverSettings.SERVERS_FILE).toString());
         if (task.hasGang()) {
             usual.putAll(hostFiles(directory).variables());
             usual.putAll(hostFiles(directory).rankTableVariables(task));

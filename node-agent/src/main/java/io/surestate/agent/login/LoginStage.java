@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,16 +29,16 @@ public final class LoginStage implements TaskStage, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LoginStage.class);
 
     private final Path path;
-    private final List<String> servers;
+    private final Supplier<List<String>> servers;
     private final TlsStore tls;
     private final Executor worker;
     private Optional<LoginSocket> socket = Optional.empty();
     /** Agent thread only. */
     private boolean wanted;
 
-    public LoginStage(Path path, List<String> servers, TlsStore tls, Executor worker) {
+    public LoginStage(Path path, Supplier<List<String>> servers, TlsStore tls, Executor worker) {
         this.path = path;
-        this.servers = List.copyOf(servers);
+        this.servers = servers;
         this.tls = tls;
         this.worker = worker;
     }

@@ -44,6 +44,10 @@ public final class GrpcAgentLink implements AgentLink {
         return client.channel(server);
     }
 
+    Endpoint server() {
+        return server;
+    }
+
     @Override
     public void open(long number, Events events) {
         Endpoint endpoint = client.endpoints().current();

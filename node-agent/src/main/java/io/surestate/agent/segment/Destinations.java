@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,13 +25,13 @@ final class Destinations {
     private static final Pattern NAME_SERVER = Pattern.compile("(?m)^\\s*nameserver\\s+([0-9a-fA-F:.]+)");
 
     private final Path resolvConf;
-    private final List<String> servers;
+    private final Supplier<List<String>> servers;
     private final Map<String, List<String>> addresses = new HashMap<>();
 
     /** @param servers of the cluster, through which MPI and srun start processes on other nodes */
-    Destinations(Path resolvConf, List<String> servers) {
+    Destinations(Path resolvConf, Supplier<List<String>> servers) {
         this.resolvConf = resolvConf;
-        this.servers = List.copyOf(servers);
+        this.servers = servers;
     }
 
     /** @throws IOException if an entry is malformed or its name unknown */
@@ -45,7 +46,7 @@ final class Destinations {
     /** Each with an IP address as its host. */
     List<Destination> of(NetworkPolicy policy) throws IOException {
         List<String> entries = new ArrayList<>(policy.getAllowList());
-        entries.addAll(servers);
+        entries.addAll(servers.get());
         if (Files.exists(resolvConf)) {
             NAME_SERVER
                     .matcher(Files.readString(resolvConf, StandardCharsets.ISO_8859_1))
@@ -57,7 +58,7 @@ final class Destinations {
 
     /** Forgets the names of jobs that have left. */
     void retain(Collection<NetworkPolicy> policies) {
-        Set<String> used = new HashSet<>(servers);
+        Set<String> used = new HashSet<>(servers.get());
         policies.forEach(policy -> used.addAll(policy.getAllowList()));
         addresses.keySet().removeIf(entry -> !used.contains(entry));
     }

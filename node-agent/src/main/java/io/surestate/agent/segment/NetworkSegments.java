@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,7 @@ public final class NetworkSegments {
      * @param servers of the cluster, as {@code host:port}
      */
     public record Settings(
-            Program nft, String nodeId, Path file, Optional<ControlGroups> groups, List<String> servers) {}
+            Program nft, String nodeId, Path file, Optional<ControlGroups> groups, Supplier<List<String>> servers) {}
 
     /** @param worker may block */
     public NetworkSegments(Settings settings, Executor worker) {

@@ -43,7 +43,7 @@ class NetworkSegmentsTest {
     void withoutCgroupsOnlyTasksThatNeedNoRulesStart() throws IOException {
         Program nft = new Program("nft", new Program.Bounds(root.toString(), Duration.ofMinutes(1), 1 << 16));
         NetworkSegments segments = new NetworkSegments(
-                new NetworkSegments.Settings(nft, "n", root.resolve("rules"), Optional.empty(), List.of()),
+                new NetworkSegments.Settings(nft, "n", root.resolve("rules"), Optional.empty(), List::of),
                 Runnable::run);
         DesiredTask.Builder task = DesiredTask.newBuilder();
         assertThat(segments.admit(task.build())).isEmpty();

@@ -108,7 +108,7 @@ public final class RealProcesses {
                 containers,
                 mps,
                 new PortRange(20_000, 29_999),
-                List.of("127.0.0.1:7300"),
+                () -> List.of("127.0.0.1:7300"),
                 new RetentionPolicy(Duration.ofDays(1), 1L << 30, 32L << 20, 1L << 30),
                 new SharedFileSystems(
                         new FileHelpers(

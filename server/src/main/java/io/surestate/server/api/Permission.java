@@ -61,9 +61,10 @@ public enum Permission {
     AGENT(
             "agent",
             "Agents/Connect Agents/SendOutput Agents/AttachExec Staging/GetUploadPart Staging/ListInputSources Staging/FetchInput"),
+    DISCOVERY("agent login", "Discovery/GetMembers"),
     PEER(
             "server",
-            "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome Peers/ReportDivergence Staging/WriteUploadReplica Staging/ReadUploadReplica"),
+            "Discovery/SampleAgentTls Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome Peers/ReportDivergence Staging/WriteUploadReplica Staging/ReadUploadReplica"),
     /** No role has it; {@link Authorizer} gives it to peer regions. */
     REGION("", "Regions/EstimateJob Regions/SyncJobs"),
     /** Of whatever is not listed above. */

@@ -100,7 +100,12 @@ public enum Metric {
     TLS_RELOAD_FAILED(
             Type.GAUGE,
             "tls_reload_failed",
-            "1 while the certificate files are unusable and the previous ones stay in use"),
+            "1 while the certificate files are unusable, or peers would refuse them, and the previous ones stay in use"),
+    LOGIN_TLS_RELOAD_FAILED(
+            Type.GAUGE,
+            "login_tls_reload_failed",
+            "1 while a login host that calls this server refuses its certificate files and uses the previous ones",
+            "name"),
     SERVERS_REACHABLE(
             Type.GAUGE, "cluster_servers_reachable", "Voting servers that the leader reaches, itself included"),
     CLUSTER_NODES(

@@ -2,7 +2,9 @@ package io.surestate.slurm.step;
 
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
+import io.surestate.client.discovery.ServerAddresses;
 import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.NodeServers;
 import io.surestate.command.connect.Session;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +24,11 @@ final class JobConnection {
         job.caller().requireLocal(job.state());
         Path ca = Path.of(job.variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
         Path tokenFile = ca.resolveSibling("job-token");
-        Credentials credentials = Files.exists(ca) ? Credentials.tls(ca) : Credentials.plaintext();
+        String serversFile = job.variable(ServerAddresses.FILE_VARIABLE);
+        // The node's copy of the authorities follows a rotation.
+        Path nodeCa = serversFile.isEmpty() ? ca : Path.of(serversFile).resolveSibling("ca.pem");
+        Credentials credentials =
+                Files.exists(ca) ? Credentials.tls(Files.isReadable(nodeCa) ? nodeCa : ca) : Credentials.plaintext();
         if (Files.exists(tokenFile)) {
             try {
                 String token = Files.readString(tokenFile);
@@ -31,6 +37,9 @@ final class JobConnection {
                 throw new UncheckedIOException(unreadable);
             }
         }
-        return connection.open(Endpoint.parseList(job.variable("SSCTL_SERVER")), CALL_TIMEOUT, credentials);
+        return connection.open(
+                NodeServers.update(Endpoint.parseList(job.variable("SSCTL_SERVER")), serversFile, job.caller()),
+                CALL_TIMEOUT,
+                credentials);
     }
 }

@@ -14,6 +14,7 @@ import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.TlsFiles;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
@@ -82,6 +83,55 @@ class CertificateRotationTest {
         }
     }
 
+    @Test
+    void serversWaitForTheirAgentIfTheStepsOfARotationAreSkipped() throws Exception {
+        ClusterLayout layout =
+                ClusterLayout.of(directory, 3).with(ClusterLayout.Timing.ofLease(Duration.ofSeconds(20)));
+        setUp("init --no-agents --host s1=localhost:1000 --host s2=localhost:2000 --host s3=localhost:3000");
+        setUp("enrol n1");
+        String connection =
+                " --timeout 1m --server " + layout.endpoint(1) + " --token-file " + file("admin.token") + " --ca ";
+        String job = "job run --wait --allow-future --cpu 100m --memory 16Mi" + connection;
+        TestPki next = new TestPki(directory.resolve("next"));
+        try (ProcessCluster started = ProcessCluster.of(layout)) {
+            cluster = started;
+            start(layout);
+            ssctl(job + file("ca.pem") + " -- true");
+
+            for (String server : SERVERS) {
+                install(next.server(server, "localhost"), server, "server");
+            }
+            for (String server : SERVERS) {
+                awaitLog(server, "the connections of most agents would fail");
+            }
+            assertThat(new InProcessSsctl(directory, Map.of())
+                            .run("doctor" + connection + file("ca.pem"))
+                            .out())
+                    .contains("the certificate files of s1 are unusable");
+            ssctl(job + file("ca.pem") + " -- true");
+
+            install(next.agent("n1"), "n1", "agent");
+            for (String server : SERVERS) {
+                awaitLog(server, "TLS reloaded: " + TlsStore.ofClient(next.server(server, "localhost")) + "\n");
+            }
+            awaitLog("n1", "TLS reloaded: " + TlsStore.ofClient(next.agent("n1")) + "\n");
+            ssctl(job + next.ca() + " -- true");
+            assertThat(cluster.agentDirectory("n1").resolve("lib/ca.pem")).hasSameTextualContentAs(next.ca());
+        }
+    }
+
+    private void install(TlsFiles files, String host, String name) throws IOException {
+        Path tls = file("hosts/" + host + "/tls");
+        Files.write(tls.resolve("ca.pem"), Files.readAllBytes(files.ca()));
+        Files.write(tls.resolve(name + ".pem"), Files.readAllBytes(files.cert()));
+        Files.write(tls.resolve(name + ".key"), Files.readAllBytes(files.key()));
+    }
+
+    private void awaitLog(String process, String text) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.log(process)).content().contains(text));
+    }
+
     /** The layout's free ports, with the generated {@code tls} and {@code auth} sections. */
     private void start(ClusterLayout layout) {
         for (int server = 0; server < layout.size(); server++) {
@@ -121,9 +171,7 @@ class CertificateRotationTest {
         for (String name : List.of("s1", "s2", "s3", "n1")) {
             String own = "hosts/" + name + "/tls/" + (SERVERS.contains(name) ? "server" : "agent");
             TlsStore expected = TlsStore.ofClient(new TlsFiles(file("ca.pem"), file(own + ".pem"), file(own + ".key")));
-            await().atMost(PATIENCE)
-                    .untilAsserted(
-                            () -> assertThat(cluster.log(name)).content().contains("TLS reloaded: " + expected + "\n"));
+            awaitLog(name, "TLS reloaded: " + expected + "\n");
         }
         long before = answered.get();
         await().atMost(PATIENCE).until(() -> load.isDone() || answered.get() > before + 100);

@@ -35,6 +35,8 @@ record SelfReport(String serverId, Meters meters, Supplier<String> log, Supplier
                 .setBackupIntervalMillis(millis(now, Metric.BACKUP_INTERVAL));
         now.series(Metric.REPLICA_MISMATCH)
                 .forEach((server, differs) -> report.addAllMismatchedServers(differs > 0 ? server : List.of()));
+        now.series(Metric.LOGIN_TLS_RELOAD_FAILED)
+                .forEach((host, failed) -> report.addAllLoginsWithFailedReload(failed > 0 ? host : List.of()));
         now.series(Metric.CREDENTIAL_EXPIRY)
                 .forEach((labels, seconds) -> report.addCredentialsBuilder()
                         .setKind(labels.get(0))

@@ -16,6 +16,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.discovery.ConnectedAgents;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.subsystem.node.session.AgentHub;
@@ -28,9 +29,16 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
     private final ExecRelay execs;
     private final LeaderCalls leaderCalls;
     private final JobTokenKeys jobTokenKeys;
+    private final ConnectedAgents connected;
 
     public AgentsService(
-            AgentHub hub, OutputRelay relay, ExecRelay execs, LeaderCalls leaderCalls, JobTokenKeys jobTokenKeys) {
+            AgentHub hub,
+            OutputRelay relay,
+            ExecRelay execs,
+            LeaderCalls leaderCalls,
+            JobTokenKeys jobTokenKeys,
+            ConnectedAgents connected) {
+        this.connected = connected;
         this.jobTokenKeys = jobTokenKeys;
         this.hub = hub;
         this.relay = relay;
@@ -40,13 +48,15 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
 
     @Override
     public StreamObserver<AgentMessage> connect(StreamObserver<ServerMessage> toAgent) {
-        WireLink link = new WireLink((ServerCallStreamObserver<ServerMessage>) toAgent);
+        ConnectedAgents.Exchange exchange = connected.open();
+        WireLink link = new WireLink((ServerCallStreamObserver<ServerMessage>) toAgent, exchange);
         if (!leaderCalls.leading()) {
             link.refuse(leaderCalls.notLeader());
         }
         return new StreamObserver<>() {
             @Override
             public void onNext(AgentMessage message) {
+                exchange.received(message.getHeartbeat());
                 handle(link, message);
             }
 
@@ -97,20 +107,25 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
     private static final class WireLink implements AgentLink {
         private final ServerCallStreamObserver<ServerMessage> out;
         private final ByteString keySha256 = Callers.keySha256();
+        private final ConnectedAgents.Exchange exchange;
         private boolean ended;
         private volatile boolean closed;
 
-        WireLink(ServerCallStreamObserver<ServerMessage> out) {
+        WireLink(ServerCallStreamObserver<ServerMessage> out, ConnectedAgents.Exchange exchange) {
+            this.exchange = exchange;
             this.out = out;
             // Without a handler a cancelled call would throw on send.
-            out.setOnCancelHandler(() -> {});
-            out.setOnCloseHandler(() -> closed = true);
+            out.setOnCancelHandler(exchange::close);
+            out.setOnCloseHandler(() -> {
+                closed = true;
+                exchange.close();
+            });
         }
 
         @Override
         public synchronized void send(ServerMessage message) {
             if (!ended && !out.isCancelled()) {
-                out.onNext(message);
+                out.onNext(exchange.withMembers(message));
             }
         }
 

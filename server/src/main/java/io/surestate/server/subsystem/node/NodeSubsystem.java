@@ -5,6 +5,7 @@ import io.surestate.server.access.auth.JobTokenKeys;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.discovery.ConnectedAgents;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.subsystem.node.session.AgentHub;
@@ -26,14 +27,15 @@ public final class NodeSubsystem implements Subsystem {
             ServerContext server,
             AgentHub agents,
             Function<String, Optional<String>> migrationReason,
-            JobTokenKeys keys) {
+            JobTokenKeys keys,
+            ConnectedAgents connected) {
         outputs = new OutputRelay(agents, server.serverId());
         execs = new ExecRelay(agents, server.serverId());
         telemetry = agents.telemetry();
         remediation = new RemediationController(server.controllers());
         services = List.of(
                 new NodesService(server.mutations(), agents, migrationReason, server.api()),
-                new AgentsService(agents, outputs, execs, server.api().leader(), keys));
+                new AgentsService(agents, outputs, execs, server.api().leader(), keys, connected));
     }
 
     public OutputRelay outputs() {
