@@ -140,13 +140,8 @@ final class MonitoringAssembly {
     }
 
     private static String certificateProblem(TlsStore store) {
-        return store.certificate()
-                .map(own -> store.reloadProblem()
-                        .orElseGet(() -> CertificateCheck.problem(
-                                own.getNotBefore().toInstant(),
-                                own.getNotAfter().toInstant(),
-                                Instant.now())))
-                .orElse("");
+        return store.reloadProblem()
+                .orElseGet(() -> CertificateCheck.problem(store.certificationPath(), Instant.now()));
     }
 
     /** Starts sampling the machine, and returns where the newest sample is. */

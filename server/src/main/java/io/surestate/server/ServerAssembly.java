@@ -1,11 +1,13 @@
 package io.surestate.server;
 
+import com.google.common.collect.Streams;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.server.access.oidc.OidcIssuer;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
@@ -40,6 +42,7 @@ import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
+import io.surestate.server.subsystem.monitoring.TlsMetrics;
 import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.pool.PoolSubsystem;
 import io.surestate.server.subsystem.power.PowerSubsystem;
@@ -66,6 +69,7 @@ import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +77,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -208,12 +213,27 @@ public final class ServerAssembly implements AutoCloseable {
                 .busyNanos()
                 .forEach((name, nanos) -> meters.collect(
                         samples -> samples.add(Metric.CONTROLLER_TIME, nanos.getAsLong() / NANOS_PER_SECOND, name)));
+        meters.collect(samples -> TlsMetrics.sampleAuthorityFiles(authorityFiles(config), samples));
         buildTransport = () -> new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
         if (first != FirstStart.REFUSED) {
             // A port that is taken must stop a first start before it uses the data directory.
             var unused = transport();
         }
         phases.end("assemble");
+    }
+
+    /** Returns the files with the authorities of OIDC issuers and Redfish services. */
+    private static List<Path> authorityFiles(ServerConfig config) {
+        return Streams.concat(
+                        Stream.ofNullable(config.auth())
+                                .flatMap(auth -> auth.oidc().stream())
+                                .map(OidcIssuer::ca)
+                                .filter(file -> !file.isEmpty())
+                                .map(Path::of),
+                        config.coolingUnits().stream().flatMap(unit -> Stream.ofNullable(unit.ca())),
+                        config.poolProviders().stream().flatMap(provider -> Stream.ofNullable(provider.ca())))
+                .distinct()
+                .toList();
     }
 
     private void beginTransport() {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the tokens, and the certificates of clients, login hosts and peer regions, that expire soon. Pure. */
+/** Finds the tokens, the certificates of others, and the collateral for attestation that expire soon. Pure. */
 final class CredentialChecks {
     private CredentialChecks() {}
 
@@ -20,7 +20,16 @@ final class CredentialChecks {
         LOGIN("the certificates of login hosts", 30, "ssctl cluster renew: docs/operate/tls.md"),
         CLIENT("the certificates of clients", 30, "ssctl cluster renew: docs/operate/tls.md"),
         TOKEN("tokens", 30, "Replace those that are still needed with ssctl token create, and revoke the old ones"),
-        REGION("the authorities of peer regions", 90, "Apply the peer's current ca.pem: docs/optional/regions.md");
+        REGION("the authorities of peer regions", 90, "Apply the peer's current ca.pem: docs/optional/regions.md"),
+        AUTHORITY("the authorities of OIDC issuers or Redfish services", 30, "Put their successors into these files"),
+        ATTESTATION(
+                "parts of the collateral of attestation policies",
+                14,
+                "Trusted jobs stop without it. Apply fresh collateral: docs/optional/attestation.md"),
+        EVIDENCE(
+                "parts of the collateral of attested nodes",
+                14,
+                "Trusted jobs stop without it. Refresh it on their hosts or in the policy: docs/optional/attestation.md");
 
         private final String subject;
         private final int noticeDays;
@@ -53,8 +62,9 @@ final class CredentialChecks {
                 .min(Comparator.naturalOrder())
                 .map(first -> Finding.warning(
                         "certificates",
-                        kind.subject + " expire, the first at " + Instant.ofEpochMilli(first) + ": "
-                                + ClusterChecks.names(expiries.keySet().stream()),
+                        kind.subject + " expire, the first "
+                                + (first > servers.get(0).getTimeMillis() ? "at " : "expired at ")
+                                + Instant.ofEpochMilli(first) + ": " + ClusterChecks.names(expiries.keySet().stream()),
                         kind.advice));
     }
 }

@@ -13,8 +13,7 @@ class CertificateCheckTest {
     void reportsTheLastThirtyDaysOrTheLastTenth(int lifeDays, int daysLeft, boolean reported) {
         Instant end = Instant.EPOCH.plus(Duration.ofDays(lifeDays));
 
-        assertThat(CertificateCheck.problem(Instant.EPOCH, end, end.minus(Duration.ofDays(daysLeft)))
-                        .isEmpty())
-                .isNotEqualTo(reported);
+        assertThat(CertificateCheck.isDue(Instant.EPOCH, end, end.minus(Duration.ofDays(daysLeft))))
+                .isEqualTo(reported);
     }
 }

@@ -74,8 +74,8 @@ public final class Verifier {
             return new Appraisal(
                     verdict.build(),
                     Collections.min(List.of(
-                            Duration.ofMillis(policy.getValidityMillis()),
-                            Duration.between(now, claims.validUntil()))));
+                            Duration.ofMillis(policy.getValidityMillis()), Duration.between(now, claims.validUntil()))),
+                    Optional.of(claims.validUntil()));
         } catch (Refusal refusal) {
             return Appraisal.refused(verdict.build(), refusal.reason());
         }

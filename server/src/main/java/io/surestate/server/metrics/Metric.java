@@ -88,12 +88,12 @@ public enum Metric {
     CERTIFICATE_EXPIRY(
             Type.GAUGE,
             "tls_certificate_expiry_timestamp_seconds",
-            "Time at which the server certificate in use expires"),
+            "Time at which the server certificate in use or one of its intermediates expires"),
     CA_EXPIRY(Type.GAUGE, "tls_ca_expiry_timestamp_seconds", "Time at which the first trusted authority expires"),
     CREDENTIAL_EXPIRY(
             Type.GAUGE,
             "credential_expiry_timestamp_seconds",
-            "Time at which a token, the certificate of a client or login host, or the authority of a peer region expires; the first 100",
+            "Time at which a token, the certificate of a client or login host, the authority of a peer region or another service, or collateral for attestation expires; at most 100 of a kind",
             "kind",
             "name"),
     AUTHORITIES(Type.GAUGE, "tls_authorities", "Trusted certificate authorities"),

@@ -11,6 +11,7 @@ import io.surestate.api.v1.AttestationVerdict;
 import io.surestate.api.v1.SnpTcb;
 import io.surestate.api.v1.Tee;
 import io.surestate.server.attestation.Appraisal;
+import io.surestate.server.attestation.CollateralExpiry;
 import io.surestate.server.attestation.Verifier;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -305,5 +306,33 @@ class VerifierTest {
     @Property(tries = 60)
     void damagedEvidenceIsJudgedWithoutAnException(@ForAll Tee tee, @ForAll @Size(max = 13) byte[] edits) {
         EvidenceFuzzTarget.edit(tee == Tee.TEE_TDX || tee == Tee.TEE_SGX ? tee : Tee.TEE_SEV_SNP, edits);
+    }
+
+    @Test
+    void aPolicyIsWarnedOfUntilEachPartHasANewerEdition() {
+        Instant end = ISSUED.plus(Duration.ofDays(30));
+        for (TestAuthority vendor : ALL) {
+            AttestationPolicy policy = vendor.policy().build();
+            assertThat(verify(vendor.evidence(FRESH), vendor.policy(), NOW).collateralExpires())
+                    .contains(end);
+            assertThat(CollateralExpiry.warning(policy, NOW)).isEmpty();
+            assertThat(CollateralExpiry.warning(policy, end.minus(Duration.ofDays(13)))
+                            .orElseThrow())
+                    .contains("expires at " + end);
+        }
+        TestAuthority later = new TestAuthority(Tee.TEE_TDX, end);
+        AttestationPolicy.Builder policy = TDX.policy();
+        assertThat(CollateralExpiry.warning(policy.build(), end).orElseThrow())
+                .contains("revocation list", "expired at");
+        assertThat(CollateralExpiry.warning(policy.addCollateral(later.crl(0)).build(), end)
+                        .orElseThrow())
+                .contains("TCB info");
+        assertThat(CollateralExpiry.warning(
+                                policy.addCollateral(later.tcbInfo(1, 1)).build(), end)
+                        .orElseThrow())
+                .contains("QE identity");
+        assertThat(CollateralExpiry.warning(
+                        policy.addCollateral(later.qeIdentity(1, text -> text)).build(), end))
+                .isEmpty();
     }
 }

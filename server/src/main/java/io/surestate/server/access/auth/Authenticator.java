@@ -15,6 +15,7 @@ import io.surestate.server.metrics.Samples;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.tls.LoginToken;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +71,8 @@ final class Authenticator {
                     .orElseThrow(
                             () -> refusal("credentials: absent (expected: a bearer token or a client certificate)"))
                     .thenCompose(caller -> {
-                        expiries.presented(caller);
+                        expiries.presented(
+                                caller, credentials.authorization().isPresent() ? List.of() : credentials.chain());
                         return confirmingRefusal(() -> tokens.withPolicy(caller));
                     });
         } catch (Refused refused) {
@@ -114,7 +116,7 @@ final class Authenticator {
 
     /** A server that has lost touch with the others could miss that the account was disabled or has left its tenant. */
     private CompletableFuture<Identity> login(LoginToken token, Permission permission) {
-        expiries.presented(certificates.of(token.issuer()));
+        expiries.presented(certificates.of(token.issuer()), List.of());
         Supplier<Identity> identity = () -> tokens.login(token, certificates.of(token.issuer()));
         CompletableFuture<Identity> found = permission.isDiagnostic() || freshness.isFresh()
                 ? confirmingRefusal(identity)

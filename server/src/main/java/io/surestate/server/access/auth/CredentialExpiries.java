@@ -9,11 +9,15 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.tls.Certificates;
 import io.surestate.tls.Pem;
 import io.surestate.tls.TlsException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Knows when the credentials of others expire. Tokens and the authorities of peer regions are in the state. Certificates are not,
@@ -23,20 +27,32 @@ final class CredentialExpiries {
     private static final String TOKEN = "token";
     private static final int REPORTED_MAX = 100;
 
-    /** An expired credential is reported for so long, and then counts as abandoned. */
+    /** An expired token or certificate is reported for so long, and then counts as abandoned. */
     private static final long EXPIRED_MILLIS_MAX = Duration.ofDays(7).toMillis();
 
     private record Holder(String kind, String name) {}
 
     private final Map<Holder, Identity> presented = new ConcurrentHashMap<>();
 
-    /** Takes the identity in a verified token or certificate. */
-    void presented(Identity caller) {
+    /**
+     * Takes the identity in a verified token or certificate.
+     *
+     * @param chain is that of the connection, or empty if the identity is from a token
+     */
+    void presented(Identity caller, List<X509Certificate> chain) {
         String kind = kind(caller);
         if (!kind.isEmpty()) {
             Holder holder = new Holder(kind, caller.getPrincipal().replace("login:", ""));
-            if (!caller.equals(presented.get(holder))) {
-                presented.put(holder, caller);
+            Identity known = presented.get(holder);
+            long expires =
+                    Certificates.firstExpiry(chain).map(Instant::toEpochMilli).orElse(caller.getExpiresMillis());
+            // A login token does not override what the host's own connection has shown of its intermediates.
+            boolean saysLess = chain.isEmpty() && !kind.equals(TOKEN);
+            if (known == null
+                    || !known.getCredentialId().equals(caller.getCredentialId())
+                    || (!saysLess && known.getExpiresMillis() != expires)) {
+                presented.put(
+                        holder, caller.toBuilder().setExpiresMillis(expires).build());
             }
         }
     }
@@ -62,14 +78,18 @@ final class CredentialExpiries {
                 .forEach(token ->
                         expiries.merge(new Holder(TOKEN, token.getName()), token.getExpiresMillis(), Math::max));
         presented.forEach((holder, caller) -> expiries.put(holder, caller.getExpiresMillis()));
+        expiries.values().removeIf(expires -> expires < oldest);
         ResourceKinds.REGION
                 .in(state)
                 .forEach(
                         (name, region) -> expiries.put(new Holder("region", name), firstExpiry(region.getAuthority())));
         expiries.entrySet().stream()
-                .filter(entry -> entry.getValue() >= oldest)
-                .sorted(Map.Entry.comparingByValue())
-                .limit(REPORTED_MAX)
+                .filter(entry -> entry.getValue() != 0)
+                .collect(Collectors.groupingBy(entry -> entry.getKey().kind()))
+                .values()
+                .stream()
+                .flatMap(ofKind ->
+                        ofKind.stream().sorted(Map.Entry.comparingByValue()).limit(REPORTED_MAX))
                 .forEach(entry -> samples.add(
                         Metric.CREDENTIAL_EXPIRY,
                         entry.getValue() / 1_000.0,
@@ -80,10 +100,9 @@ final class CredentialExpiries {
     /** Returns 0 for a region without an authority. */
     private static long firstExpiry(String pem) {
         try {
-            return Pem.certificates("authority", pem).stream()
-                    .mapToLong(certificate -> Certificates.expiry(certificate).toEpochMilli())
-                    .min()
-                    .orElse(0);
+            return Certificates.firstExpiry(Pem.certificates("authority", pem))
+                    .orElseThrow()
+                    .toEpochMilli();
         } catch (TlsException none) {
             return 0;
         }

@@ -9,7 +9,9 @@ import io.surestate.server.api.Callers;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -18,24 +20,22 @@ import org.jspecify.annotations.Nullable;
  * What a caller presented. A token takes precedence over a certificate.
  *
  * @param authorization the header of that name
- * @param certificate verified by the TLS handshake
+ * @param chain is the caller's certificate and its intermediates, verified by the TLS handshake
  * @param forwarded the encoded identity that another server vouches for
  * @param source the caller's address
  */
 public record Credentials(
-        Optional<String> authorization,
-        Optional<X509Certificate> certificate,
-        Optional<ByteString> forwarded,
-        String source) {
+        Optional<String> authorization, List<X509Certificate> chain, Optional<ByteString> forwarded, String source) {
 
     static Credentials of(ServerCall<?, ?> call, Metadata headers) {
         Optional<String> authorization = Optional.ofNullable(headers.get(Headers.AUTHORIZATION));
         return new Credentials(
                 authorization,
                 authorization.isPresent()
-                        ? Optional.empty()
+                        ? List.of()
                         : Optional.ofNullable(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
-                                .flatMap(Credentials::certificate),
+                                .map(Credentials::chainOf)
+                                .orElse(List.of()),
                 Optional.ofNullable(headers.get(Callers.FORWARDED)).map(ByteString::copyFrom),
                 source(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     }
@@ -44,11 +44,17 @@ public record Credentials(
         return address instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
     }
 
-    private static Optional<X509Certificate> certificate(SSLSession session) {
+    Optional<X509Certificate> certificate() {
+        return chain.isEmpty() ? Optional.empty() : Optional.of(chain.get(0));
+    }
+
+    private static List<X509Certificate> chainOf(SSLSession session) {
         try {
-            return Optional.of((X509Certificate) session.getPeerCertificates()[0]);
+            return Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
         } catch (SSLPeerUnverifiedException none) {
-            return Optional.empty();
+            return List.of();
         }
     }
 

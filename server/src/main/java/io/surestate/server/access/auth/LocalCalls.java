@@ -1,5 +1,6 @@
 package io.surestate.server.access.auth;
 
+import com.google.common.collect.Streams;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -9,6 +10,7 @@ import io.surestate.tls.Certificates;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Carries the credentials of an HTTP request over the in-process channel. These headers mean nothing on a network connection. */
 public final class LocalCalls {
@@ -23,7 +25,7 @@ public final class LocalCalls {
         Metadata headers = new Metadata();
         headers.put(SOURCE, credentials.source());
         credentials.authorization().ifPresent(value -> headers.put(Headers.AUTHORIZATION, value));
-        credentials.certificate().ifPresent(certificate -> headers.put(CERTIFICATE, encode(certificate)));
+        credentials.chain().forEach(certificate -> headers.put(CERTIFICATE, encode(certificate)));
         return headers;
     }
 
@@ -34,7 +36,10 @@ public final class LocalCalls {
         }
         return Optional.of(new Credentials(
                 Optional.ofNullable(headers.get(Headers.AUTHORIZATION)),
-                Optional.ofNullable(headers.get(CERTIFICATE)).map(LocalCalls::decode),
+                Stream.ofNullable(headers.getAll(CERTIFICATE))
+                        .flatMap(Streams::stream)
+                        .map(LocalCalls::decode)
+                        .toList(),
                 Optional.empty(),
                 String.valueOf(headers.get(SOURCE))));
     }

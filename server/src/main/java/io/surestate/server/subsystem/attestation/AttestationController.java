@@ -23,6 +23,7 @@ import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
@@ -79,6 +81,9 @@ final class AttestationController implements Controller {
     /** Nodes with a verdict on its way into the log. */
     private final Set<String> proposing = new HashSet<>();
 
+    /** This has an entry for each connected node that was accepted in this term. Any thread reads it. */
+    private final Map<String, Instant> collateralExpiries = new ConcurrentHashMap<>();
+
     private int verifying;
     private long nextPollMillis;
 
@@ -116,6 +121,7 @@ final class AttestationController implements Controller {
         idle = policies.isEmpty();
         attempts.keySet()
                 .removeIf(node -> policies.isEmpty() || agents.attesting(node).isEmpty());
+        collateralExpiries.keySet().retainAll(attempts.keySet());
         int challenged = 0;
         for (NodeEntry node : state.nodes()) {
             String name = node.node().getName();
@@ -249,6 +255,7 @@ final class AttestationController implements Controller {
         }
         AttestationVerdict.Builder verdict = appraisal.verdict().toBuilder()
                 .setKeySha256(HexFormat.of().formatHex(attempt.agent.keySha256().toByteArray()));
+        appraisal.collateralExpires().ifPresent(expires -> collateralExpiries.put(node, expires));
         long validity = appraisal.validity().toMillis();
         if (appraisal.accepted()) {
             verdict.setExpiresMillis(verifiedMillis + validity);
@@ -292,6 +299,11 @@ final class AttestationController implements Controller {
                 .orElse(AttestationVerdict.getDefaultInstance());
     }
 
+    /** Returns, by node, when the collateral of its last accepted evidence expires. */
+    Map<String, Instant> collateralExpiries() {
+        return Collections.unmodifiableMap(collateralExpiries);
+    }
+
     private ClusterState state() {
         return context.views().newest().state();
     }
@@ -303,6 +315,7 @@ final class AttestationController implements Controller {
     @Override
     public void end() {
         attempts.clear();
+        collateralExpiries.clear();
         proposing.clear();
         verifying = 0;
         nextPollMillis = 0;

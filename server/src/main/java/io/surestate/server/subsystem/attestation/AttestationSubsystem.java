@@ -6,6 +6,7 @@ import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.session.AgentHub;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,13 @@ public final class AttestationSubsystem implements Subsystem {
                 server.threads().worker("surestate-attestation", WAITING_MAX),
                 new SecureRandom());
         agents.onEvidence(controller::received);
+        server.meters()
+                .collect(samples -> CollateralMetrics.sample(
+                        ResourceKinds.ATTESTATION
+                                .in(server.api().reads().newest().state())
+                                .values(),
+                        controller.collateralExpiries(),
+                        samples));
     }
 
     @Override

@@ -34,12 +34,14 @@ import io.surestate.server.api.Visibility;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.NamedNodes;
+import io.surestate.server.attestation.CollateralExpiry;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +159,10 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
             Envelope.Builder command,
             List<ResourceRef> objects) {
         List<ConfigResource> put = List.copyOf(command.getPutResources().getResourcesList());
+        List<String> expiring = put.stream()
+                .filter(ConfigResource::hasAttestation)
+                .flatMap(resource -> CollateralExpiry.warning(resource.getAttestation(), Instant.now()).stream())
+                .toList();
         int level = objects.stream()
                 .flatMap(object -> ResourceKinds.named(object.getKind()).stream())
                 .mapToInt(ResourceKind::level)
@@ -168,8 +174,9 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 command.setOwnServicesOnly(Visibility.current().isMember()),
                 view -> admission.refusal(view, put).or(() -> Problems.belowLevel(view, level)),
                 done -> {
-                    ChangeResourcesResponse.Builder response =
-                            ChangeResourcesResponse.newBuilder().setRevision(done.revision());
+                    ChangeResourcesResponse.Builder response = ChangeResourcesResponse.newBuilder()
+                            .setRevision(done.revision())
+                            .addAllWarnings(expiring);
                     for (int i = 0; i < objects.size(); i++) {
                         response.addResultsBuilder()
                                 .setKind(objects.get(i).getKind())

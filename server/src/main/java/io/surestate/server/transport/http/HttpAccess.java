@@ -5,9 +5,10 @@ import io.surestate.server.access.auth.Credentials;
 import io.surestate.server.error.Refused;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
@@ -31,10 +32,9 @@ public interface HttpAccess {
      * Who asks for what.
      *
      * @param path decoded and normalized, exactly as it is routed
-     * @param certificate the client certificate, verified by the handshake
+     * @param chain is the client certificate and its intermediates, verified by the handshake
      */
-    record Attempt(
-            String path, Optional<String> authorization, Optional<X509Certificate> certificate, SocketAddress remote) {
+    record Attempt(String path, Optional<String> authorization, List<X509Certificate> chain, SocketAddress remote) {
         public static Attempt of(Request request) {
             EndPoint connection =
                     request.getConnectionMetaData().getConnection().getEndPoint();
@@ -43,12 +43,13 @@ public interface HttpAccess {
                     Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION)),
                     Optional.ofNullable(connection.getSslSessionData())
                             .map(EndPoint.SslSessionData::peerCertificates)
-                            .flatMap(chain -> Stream.of(chain).findFirst()),
+                            .map(Arrays::asList)
+                            .orElse(List.of()),
                     connection.getRemoteSocketAddress());
         }
 
         public Credentials credentials() {
-            return new Credentials(authorization, certificate, Optional.empty(), Credentials.source(remote));
+            return new Credentials(authorization, chain, Optional.empty(), Credentials.source(remote));
         }
 
         /** Leaves out the token. */

@@ -12,6 +12,7 @@ import io.surestate.server.api.Permission;
 import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ class AuthenticatorTest {
 
     private CompletableFuture<Identity> identify(String header, Permission permission) {
         return authenticator.identify(
-                new Credentials(Optional.of(header), Optional.empty(), Optional.empty(), ""), permission);
+                new Credentials(Optional.of(header), List.of(), Optional.empty(), ""), permission);
     }
 
     private CompletableFuture<Identity> identify() {

@@ -36,6 +36,8 @@ import io.surestate.server.attestation.Appraisal;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
+import io.surestate.server.metrics.Metric;
+import io.surestate.server.metrics.Samples;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.server.subsystem.node.session.AgentLink;
 import io.surestate.server.subsystem.scheduling.Feasibility;
@@ -50,6 +52,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
@@ -118,7 +121,8 @@ class AttestationTest {
                                 .setState(AttestationState.ATTESTATION_STATE_ATTESTED)
                                 .setPolicy(policy.getName())
                                 .build(),
-                        Duration.ofSeconds(VALIDITY_SECONDS)))
+                        Duration.ofSeconds(VALIDITY_SECONDS),
+                        Optional.of(Instant.ofEpochSecond(7))))
                 .orElse(Appraisal.refused("wrong"));
     }
 
@@ -152,6 +156,18 @@ class AttestationTest {
         pass(1);
         assertThat(state(node)).isEqualTo("ATTESTED");
         return agent;
+    }
+
+    @Test
+    void theExpiryOfANodesCollateralIsReportedWhileItIsConnected() {
+        Agent agent = attested("a");
+        Samples samples = new Samples();
+        CollateralMetrics.sample(List.of(), controller.collateralExpiries(), samples);
+        assertThat(samples.value(Metric.CREDENTIAL_EXPIRY, "evidence", "a")).isEqualTo(7);
+
+        hub.closed(agent);
+        pass(1);
+        assertThat(controller.collateralExpiries()).isEmpty();
     }
 
     private void pass(long seconds) {
