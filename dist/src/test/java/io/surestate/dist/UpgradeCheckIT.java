@@ -50,6 +50,13 @@ class UpgradeCheckIT {
 
             Shell.Result live = shell.run("ssctl upgrade check --work-dir work --server-config s.yaml", SECONDS_MAX);
             assertThat(shell.run("ssctl backup b", SECONDS_MAX).exit()).isZero();
+            assertThat(shell.run(
+                                    "ssctl backup - | cat >piped && ssctl upgrade check --work-dir work --backup piped",
+                                    SECONDS_MAX)
+                            .exit())
+                    .isZero();
+            assertThat(shell.run("ssctl backup - >/dev/full", SECONDS_MAX).exit())
+                    .isNotZero();
             assertThat(shell.run("truncate -s 1000 b", SECONDS_MAX).exit()).isZero();
             Shell.Result damaged = shell.run("ssctl upgrade check --work-dir work --backup b", SECONDS_MAX);
 

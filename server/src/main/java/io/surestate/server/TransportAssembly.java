@@ -91,13 +91,23 @@ final class TransportAssembly implements AutoCloseable {
                 new HttpEndpoint.Monitoring(
                         server.meters()::scrape,
                         () -> monitoring.nodeStates()
-                                + replication.core().agents().telemetry().gauges(),
+                                + replication.core().agents().telemetry().gauges(node -> hasDevices(server, node)),
                         monitoring::agentTargets),
                 replication::ready,
                 tls.map(ServerTls::clients),
                 access.http(),
                 new WebConsole(issuers, HttpsProxy.of(System.getenv())),
                 new RestApi(services, routes(subsystems), requests, messageBytes, config.auth() != null));
+    }
+
+    private static boolean hasDevices(ServerContext server, String node) {
+        return server.api()
+                .reads()
+                .newest()
+                .state()
+                .node(node)
+                .filter(entry -> entry.node().getSpec().getDevicesCount() > 0)
+                .isPresent();
     }
 
     static List<Route<?, ?>> routes(List<Subsystem> subsystems) {

@@ -14,8 +14,10 @@ import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Sizes;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,11 +33,14 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl backup cluster.backup",
+            "  ssctl backup - | gpg --encrypt -r ops >cluster.backup.gpg",
             "  ssctl backup --stale --server server-3:7300 last.backup"
         })
 public final class Backup extends ClusterCommand {
+    private static final int S_IFMT = 0xF000;
+    private static final int S_IFIFO = 0x1000;
 
-    @Parameters(paramLabel = "FILE", description = "Output file.")
+    @Parameters(paramLabel = "FILE", description = "Output file or pipe; - is standard output.")
     private Path file = Path.of("");
 
     @Option(
@@ -53,9 +58,14 @@ public final class Backup extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         try {
-            BackupInfo info = new BackupDownload(session, stale).saveAs(target());
-            String summary = "Saved cluster " + info.getClusterId() + " at revision " + info.getRevision() + " to "
-                    + file + " (" + Sizes.about(Files.size(file)) + ")\n";
+            BackupDownload download = new BackupDownload(session, stale);
+            if (file.toString().equals("-") || isPipe()) {
+                // The pipe may be standard output under another name.
+                context.err().println(saved(stream(download)));
+                return ExitCode.DONE;
+            }
+            BackupInfo info = download.saveAs(target());
+            String summary = saved(info) + " to " + file + " (" + Sizes.about(Files.size(file)) + ")\n";
             printer(output).one(Resource.of(file.toString(), info), () -> summary);
             return ExitCode.DONE;
         } catch (SurestateException refused) {
@@ -71,10 +81,34 @@ public final class Backup extends ClusterCommand {
         }
     }
 
-    /** A symbolic link is followed; a device or pipe is never replaced. */
+    private static String saved(BackupInfo info) {
+        return "Saved cluster " + info.getClusterId() + " at revision " + info.getRevision();
+    }
+
+    private boolean isPipe() throws IOException {
+        return Files.exists(file) && ((int) Files.getAttribute(file, "unix:mode") & S_IFMT) == S_IFIFO;
+    }
+
+    private BackupInfo stream(BackupDownload download) throws IOException {
+        if (!file.toString().equals("-")) {
+            try (OutputStream pipe = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
+                return download.writeTo(pipe);
+            }
+        }
+        if (context.interactive()) {
+            throw CliException.usage("FILE: - on a terminal (expected: a pipe or a redirection)");
+        }
+        BackupInfo info = download.writeTo(context.out());
+        if (context.out().checkError()) {
+            throw new IOException("standard output is closed or full");
+        }
+        return info;
+    }
+
+    /** A symbolic link is followed; a device is never replaced. */
     private Path target() throws IOException {
-        if (file.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw CliException.usage(Names.message("FILE", file.toString(), "the name of a regular file"));
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw CliException.usage(Names.message("FILE", file.toString(), "the name of a regular file or a pipe"));
         }
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         Path directory = target.resolveSibling(".");

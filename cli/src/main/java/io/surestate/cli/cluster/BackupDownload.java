@@ -29,7 +29,10 @@ public record BackupDownload(Session session, boolean stale) {
         Path partial = Files.createTempFile(directory, ".backup", ".partial");
         partial.toFile().deleteOnExit();
         try {
-            BackupInfo info = download(partial);
+            BackupInfo info;
+            try (OutputStream out = Files.newOutputStream(partial)) {
+                info = writeTo(out);
+            }
             sync(partial);
             Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
             sync(directory);
@@ -39,16 +42,16 @@ public record BackupDownload(Session session, boolean stale) {
         }
     }
 
-    private BackupInfo download(Path partial) throws IOException {
+    /** After a failure the stream has a part of a backup, which a restore refuses. */
+    BackupInfo writeTo(OutputStream out) throws IOException {
         CreateBackupRequest.Builder request = CreateBackupRequest.newBuilder();
         if (stale) {
             request.getReadBuilder().setStale(true);
         }
         MessageDigest checksum = Checksums.sha256();
         CreateBackupResponse last = CreateBackupResponse.getDefaultInstance();
-        try (OutputStream out = Files.newOutputStream(partial);
-                AnswerStream<CreateBackupResponse> chunks =
-                        session.stream(BackupsGrpc.getCreateBackupMethod(), request.build())) {
+        try (AnswerStream<CreateBackupResponse> chunks =
+                session.stream(BackupsGrpc.getCreateBackupMethod(), request.build())) {
             while (chunks.hasNext()) {
                 last = chunks.next();
                 last.getData().writeTo(out);

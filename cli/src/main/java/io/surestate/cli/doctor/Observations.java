@@ -9,6 +9,8 @@ import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.ListServersRequest;
+import io.surestate.api.v1.ListTelemetryRequest;
+import io.surestate.api.v1.ListTelemetryResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.ReadOptions;
@@ -19,20 +21,24 @@ import io.surestate.client.SurestateException;
 import io.surestate.command.connect.Session;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What the checks look at.
  *
  * @param diagnostics of the servers that answered, the contacted one first
  * @param clientLeadMillis by how much this host's clock is at least ahead of that server's; negative = behind
+ * @param nodeLeadMillis says by how much the clock of each node is ahead of the leader's
  */
 record Observations(
         List<Server> servers,
         GetStatusResponse status,
         List<ServerDiagnostics> diagnostics,
         List<Node> nodes,
-        long clientLeadMillis) {
+        long clientLeadMillis,
+        Map<String, Long> nodeLeadMillis) {
     /** Needs no quorum. */
     static Observations read(Session session, InstantSource time) {
         List<Server> servers = session.call(ClusterGrpc.getListServersMethod(), ListServersRequest.getDefaultInstance())
@@ -42,6 +48,7 @@ record Observations(
         long after = time.millis();
         long theirs = diagnostics.isEmpty() ? before : diagnostics.get(0).getTimeMillis();
         List<Node> nodes = new ArrayList<>();
+        Map<String, Long> nodeLeads = new HashMap<>();
         GetStatusResponse status;
         try {
             status = session.status();
@@ -54,6 +61,14 @@ record Observations(
                                 page -> stale.toBuilder().setPage(page).build(),
                                 ListNodesResponse::getPage)
                         .forEach(page -> nodes.addAll(page.getNodesList()));
+                session.pages(
+                                NodesGrpc.getListTelemetryMethod(),
+                                page -> ListTelemetryRequest.newBuilder()
+                                        .setPage(page)
+                                        .build(),
+                                ListTelemetryResponse::getPage)
+                        .forEach(page -> page.getNodesList()
+                                .forEach(node -> nodeLeads.put(node.getNode(), node.getClockOffsetMillis())));
             }
         } catch (SurestateException noQuorum) {
             if (noQuorum.category() != ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {
@@ -62,7 +77,7 @@ record Observations(
             status = GetStatusResponse.getDefaultInstance();
         }
         return new Observations(
-                servers, status, diagnostics, nodes, Math.max(before - theirs, Math.min(0, after - theirs)));
+                servers, status, diagnostics, nodes, Math.max(before - theirs, Math.min(0, after - theirs)), nodeLeads);
     }
 
     /** Empty if the contacted server is too old to have any. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 final class ServerChecks {
     private static final long DAY_MILLIS = 86_400_000;
     private static final long SKEW_MILLIS_MAX = 2_000;
+    /** The figure of a node includes the delay of its heartbeat. */
+    private static final long NODE_SKEW_MILLIS_MAX = 10_000;
+
     private static final long DISK_BYTES_MIN = 1L << 30;
 
     private ServerChecks() {}
@@ -89,9 +93,27 @@ final class ServerChecks {
                 .filter(lead -> Math.abs(lead) > SKEW_MILLIS_MAX)
                 .map(lead -> skew("this host", lead, contacted));
         return Finding.orOk(
-                Stream.concat(ofServers, ofClient).toList(),
+                Stream.of(ofServers, ofClient, nodeSkew(seen).stream())
+                        .flatMap(Function.identity())
+                        .toList(),
                 "clocks",
                 "no difference of more than " + SKEW_MILLIS_MAX / 1_000 + " s was found");
+    }
+
+    private static Optional<Finding> nodeSkew(Observations seen) {
+        List<Map.Entry<String, Long>> wrong = seen.nodeLeadMillis().entrySet().stream()
+                .filter(node -> Math.abs(node.getValue()) > NODE_SKEW_MILLIS_MAX)
+                .toList();
+        String all = wrong.size() == 1
+                ? ""
+                : "; the nodes with wrong clocks are "
+                        + ClusterChecks.names(wrong.stream().map(Map.Entry::getKey));
+        return wrong.stream()
+                .max(Comparator.comparingLong(node -> Math.abs(node.getValue())))
+                .map(worst -> skew(
+                        "node " + worst.getKey(),
+                        worst.getValue(),
+                        seen.status().getLeaderId() + all));
     }
 
     private static Finding skew(String host, long leadMillis, String other) {

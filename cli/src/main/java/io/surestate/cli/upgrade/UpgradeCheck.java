@@ -102,6 +102,12 @@ public final class UpgradeCheck implements Callable<Integer> {
             server.run("--config", file.toAbsolutePath().toString(), "--print-config");
             return file + " is accepted";
         }));
+        // This is no failure, because the file may be that of another host, and its key closed to this account.
+        serverConfig
+                .flatMap(ConfiguredCertificates::problem)
+                .ifPresent(problem -> context.err()
+                        .println("Warning: a server would not start here with the configured certificate and key: "
+                                + problem));
         trial.run(
                 backup.isPresent() ? backup.get().toAbsolutePath() : download(trial, directory.resolve("live.backup")));
         context.out().println("The new version works with this data. Next: docs/operate/upgrade.md");

@@ -12,6 +12,7 @@ import io.surestate.api.v1.Server;
 import io.surestate.api.v1.ServerDiagnostics;
 import io.surestate.api.v1.ServerRole;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,6 +49,8 @@ class ChecksTest {
     private final NodeStatus.Builder node =
             NodeStatus.newBuilder().setState(NodeState.NODE_STATE_READY).setAgentVersion("1");
 
+    private long nodeLeadMillis = -3_000;
+
     private List<String> problems() {
         Observations seen = new Observations(
                 servers.stream().map(Server.Builder::build).toList(),
@@ -57,7 +60,8 @@ class ChecksTest {
                         healthy.setServerId("s1").build(),
                         last.setServerId("s2").build()),
                 List.of(Node.newBuilder().setName("n").setStatus(node).build()),
-                0);
+                0,
+                Map.of("n", nodeLeadMillis));
         return Stream.concat(ClusterChecks.of(seen).stream(), ServerChecks.of(seen).stream())
                 .filter(finding ->
                         finding.level() != Finding.Level.OK && !finding.advice().isEmpty())
@@ -76,6 +80,10 @@ class ChecksTest {
     static Stream<Arguments> faults() {
         return Stream.of(
                 fault("", test -> {}),
+                fault("WARNING clocks", test -> test.nodeLeadMillis = -DAY / 12),
+                fault("WARNING certificates", test -> expires(test.last, "attestation", -400)),
+                fault("WARNING certificates", test -> expires(test.last, "evidence", 13)),
+                fault("", test -> expires(test.last, "attestation", 29)),
                 fault("", test -> test.last.setClockOffsetMillis(2_500).setClockErrorMillis(1_000)),
                 fault("WARNING clocks", test -> test.last.setClockOffsetMillis(-5_000)),
                 fault("ERROR quorum", test -> test.servers.get(2).setRole(ServerRole.SERVER_ROLE_UNREACHABLE)),

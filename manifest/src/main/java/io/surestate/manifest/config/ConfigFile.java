@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
@@ -62,6 +63,11 @@ public final class ConfigFile {
             return Files.readAllBytes(file);
         };
         return load(file, content, type, check);
+    }
+
+    /** Reads a file that another program has accepted, whatever its keys are. */
+    public static JsonNode tree(Path file) throws IOException {
+        return MAPPER.readTree(Text.decode(Files.readAllBytes(file)));
     }
 
     /** Supplies the bytes of a file. */

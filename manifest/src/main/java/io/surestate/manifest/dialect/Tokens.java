@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactoryBuilder;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.manifest.SyntaxProblem;
@@ -14,7 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.yaml.snakeyaml.LoaderOptions;
 
-/** Reads a document's tokens with line numbers and rejects unsupported YAML features. Not thread-safe. */
+/** Reads a document's tokens with line numbers and with YAML's aliases written out. Not thread-safe. */
 final class Tokens implements AutoCloseable {
     private static final StreamReadConstraints DEPTH = StreamReadConstraints.builder()
             .maxNestingDepth(FileLimits.MANIFEST_DEPTH_MAX)
@@ -28,10 +29,9 @@ final class Tokens implements AutoCloseable {
         // The caller has limited the size; the parser's default limit is too low for hardware files.
         LoaderOptions whole = new LoaderOptions();
         whole.setCodePointLimit(Math.max(1, text.length()));
-        YAMLFactory factory = YAMLFactory.builder()
-                .loaderOptions(whole)
-                .streamReadConstraints(DEPTH)
-                .build();
+        YAMLFactoryBuilder yaml = YAMLFactory.builder().loaderOptions(whole).streamReadConstraints(DEPTH);
+        // The expansion holds a whole document in memory, which a large hardware file without anchors is spared.
+        YAMLFactory factory = text.contains("&") ? AliasExpansion.factory(source, yaml) : yaml.build();
         JsonFactory json = JsonFactory.builder().streamReadConstraints(DEPTH).build();
         try {
             parser = (isJson(json, text) ? json : factory).createParser(text);
@@ -58,7 +58,9 @@ final class Tokens implements AutoCloseable {
         if (token == null) {
             return false;
         }
-        refuseReference();
+        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
+            throw at(AliasExpansion.unknown(text()));
+        }
         return true;
     }
 
@@ -67,16 +69,6 @@ final class Tokens implements AutoCloseable {
             return parser.nextToken();
         } catch (JsonProcessingException syntax) {
             throw syntax(syntax);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-    }
-
-    private void refuseReference() {
-        try {
-            if (parser instanceof YAMLParser yaml && (yaml.isCurrentAlias() || yaml.getObjectId() != null)) {
-                throw at("anchor or alias (expected: every value written out)");
-            }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

@@ -226,11 +226,38 @@ class ManifestReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"name: a\ngroups: &g []\n", "name: *n\n", "name: a\ngroups: [*g]\n"})
-    void refusesAnchorsAndAliases(String text) {
+    @ValueSource(strings = {"name: a\ngroups: &g [*g]\n", "name: *n\n", "name: a\ngroups: [*g]\n"})
+    void refusesAnAliasWithoutAnEarlierValue(String text) {
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(ManifestException.class)
-                .hasMessageContaining("anchor or alias (expected: every value written out)");
+                .hasMessageContaining("expected: an anchor on an earlier value");
+    }
+
+    @Test
+    void readsAliasesAndMergeKeysAsIfWrittenOut() {
+        assertThat(read("""
+        name: &name a
+        groups:
+        - &first {name: *name, count: 2, command: [x], env: &env {A: 010, B: b}}
+        - {name: b, <<: *first, env: {<<: [{B: c}, *env]}}
+        """)).isEqualTo(read("""
+        name: a
+        groups:
+        - {name: a, count: 2, command: [x], env: {A: 010, B: b}}
+        - {name: b, count: 2, command: [x], env: {A: 010, B: c}}
+        """));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, aliases: too large", "1, nesting: too deep"})
+    void boundsTheExpansionOfAliases(int copies, String problem) {
+        StringBuilder text = new StringBuilder("tasks:\n- &a0 []\n");
+        for (int level = 1; level < 100; level++) {
+            text.append("- &a" + level + " [" + ("*a" + (level - 1) + " ,").repeat(copies) + "]\n");
+        }
+        assertThatThrownBy(() -> read(text.toString()))
+                .isInstanceOf(ManifestException.class)
+                .hasMessageContaining(problem);
     }
 
     @Test

@@ -139,8 +139,8 @@ class SurestateNodesTest {
         assertThat(Read.problem(HardwareFormat.SURESTATE, "name: a\n"))
                 .contains("expected: either spec, or compute_units");
         assertThat(Read.problem(HardwareFormat.SURESTATE, NODE + DESCRIPTION)).contains("spec and compute_units");
-        assertThat(Read.problem(HardwareFormat.SURESTATE, "nodes: [&a {name: x}, *a]"))
-                .contains("anchor or alias");
+        assertThat(Read.problem(HardwareFormat.SURESTATE, "nodes: [&a {name: x}, *b]"))
+                .contains("alias: b");
         assertThat(Read.problem(HardwareFormat.SURESTATE, "a: ".repeat(1_000))).startsWith("file:");
     }
 }

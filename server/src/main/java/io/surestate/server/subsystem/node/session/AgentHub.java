@@ -334,6 +334,7 @@ public final class AgentHub implements Controller {
             telemetry.recordTelemetry(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
             telemetry.recordCaps(session.node(), heartbeat.getCapsList());
             telemetry.recordImages(session.node(), heartbeat.getImages());
+            telemetry.recordClock(session.node(), heartbeat.getWallMillis(), clock.wallMillis());
         }
         beats.add(new Beat(session, heartbeat.getSequence()));
         confirmBeats();

@@ -26,7 +26,7 @@ enum NodeGauge {
     TEMPERATURE("temperature_celsius", "Temperature of the hottest device or processor") {
         @Override
         double of(Telemetry last, int strain) {
-            return last.getTemperatureCelsius();
+            return last.getTemperatureCelsius() == 0 ? Double.NaN : last.getTemperatureCelsius();
         }
     },
     POWER("power_ratio", "Power of all devices as a part of their limit") {
@@ -41,9 +41,10 @@ enum NodeGauge {
         @Override
         double of(Telemetry last, int strain) {
             return last.getDevicesList().stream()
+                            .filter(device -> !device.getUseUnknown())
                             .mapToInt(DeviceTelemetry::getUseMilli)
                             .average()
-                            .orElse(0)
+                            .orElse(last.getDevicesCount() == 0 ? 0 : Double.NaN)
                     / MILLI;
         }
     },
@@ -121,6 +122,10 @@ enum NodeGauge {
 
     /** NaN = not measured: the node has no such series. */
     abstract double of(Telemetry last, int strain);
+
+    boolean isOfDevices() {
+        return metric.startsWith("surestate_node_device_");
+    }
 
     void describe(StringBuilder text) {
         text.append("# HELP ").append(metric).append(' ').append(description).append("\n# TYPE ");

@@ -25,6 +25,7 @@ final class ObservedNode {
 
     private NodePressure nodePressure = NodePressure.NONE;
     private long reportedNanos;
+    private long clockOffsetMillis;
 
     private Map<String, Long> caps = Map.of();
     private NodeImages images = NodeImages.getDefaultInstance();
@@ -44,6 +45,10 @@ final class ObservedNode {
                         .clearMemoryBandwidthBytesPerSecond()
                         .build();
         reportedNanos = nanos;
+    }
+
+    synchronized void recordClockOffset(long millis) {
+        clockOffsetMillis = millis;
     }
 
     synchronized void recordImages(NodeImages reported) {
@@ -107,6 +112,7 @@ final class ObservedNode {
                 .setMean(window.mean(nanos))
                 .setMax(window.max(nanos))
                 .setStrain(nodePressure.level())
+                .setClockOffsetMillis(clockOffsetMillis)
                 .build();
     }
 }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,6 +72,11 @@ public final class TelemetryCache implements NodeSignals {
 
     private ObservedNode observed(String node) {
         return byNode.computeIfAbsent(node, first -> inOrder.computeIfAbsent(node, same -> new ObservedNode()));
+    }
+
+    /** Takes the node's wall clock, which is 0 for an older agent, and the leader's. */
+    public void recordClock(String node, long wallMillis, long ownWallMillis) {
+        observed(node).recordClockOffset(wallMillis == 0 ? 0 : wallMillis - ownWallMillis);
     }
 
     public void recordImages(String node, NodeImages images) {
@@ -195,17 +201,20 @@ public final class TelemetryCache implements NodeSignals {
         return reported;
     }
 
-    /** Gauges of each node in the Prometheus text format; empty on a server that does not lead. */
-    public String gauges() {
+    /** Gauges of each node in the Prometheus text format; empty on a server that does not lead. Devices without a reading give no series. */
+    public String gauges(Predicate<String> hasDevices) {
         Map<NodeGauge, StringBuilder> texts = new EnumMap<>(NodeGauge.class);
         inOrder.forEach((node, observed) -> {
             Telemetry last = observed.last();
+            boolean unread = last.getDevicesCount() == 0 && hasDevices.test(node);
             for (NodeGauge gauge : NodeGauge.values()) {
                 StringBuilder text = texts.computeIfAbsent(gauge, first -> new StringBuilder());
                 if (text.isEmpty()) {
                     gauge.describe(text);
                 }
-                gauge.write(text, node, last, observed.strain());
+                if (!(unread && gauge.isOfDevices())) {
+                    gauge.write(text, node, last, observed.strain());
+                }
             }
         });
         return String.join("", texts.values());

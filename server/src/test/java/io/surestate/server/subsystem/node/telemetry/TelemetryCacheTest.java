@@ -92,7 +92,7 @@ class TelemetryCacheTest {
                 .isEqualTo(16_000_000_000L);
         assertThat(reported().getMax().getDevices(1).getDeviceLinkBitsPerSecond())
                 .isEqualTo(24_000_000_000L);
-        assertThat(board.gauges().lines())
+        assertThat(board.gauges(node -> false).lines())
                 .contains(
                         "surestate_node_device_link_bytes_per_second{node=\"n\"} 6.0E9",
                         "surestate_node_device_link_errors{node=\"n\"} 4.0");
@@ -119,10 +119,10 @@ class TelemetryCacheTest {
 
     @Test
     void gaugesHaveOneLineANode() {
-        assertThat(board.gauges()).isEmpty();
+        assertThat(board.gauges(node -> false)).isEmpty();
         board.recordTelemetry("a", reading(700, 500, 100));
         board.recordTelemetry("b", reading(100));
-        assertThat(board.gauges().lines())
+        assertThat(board.gauges(node -> false).lines())
                 .contains(
                         "# TYPE surestate_node_load_ratio gauge",
                         "surestate_node_load_ratio{node=\"a\"} 0.7",
@@ -137,7 +137,7 @@ class TelemetryCacheTest {
         idle.getDevicesBuilder(0).setPowerLimitWatts(700);
         board.recordTelemetry("idle", idle.build());
         board.recordTelemetry("busy", idle.setPowerMilli(500).build());
-        assertThat(board.gauges().lines().filter(line -> line.startsWith("surestate_node_power_ratio")))
+        assertThat(board.gauges(node -> false).lines().filter(line -> line.startsWith("surestate_node_power_ratio")))
                 .containsExactly(
                         "surestate_node_power_ratio{node=\"busy\"} 0.5",
                         "surestate_node_power_ratio{node=\"idle\"} 0.0");
@@ -147,7 +147,7 @@ class TelemetryCacheTest {
     void memoryBandwidthCountsOnlyWhereItWasMeasured() {
         board.recordTelemetry("n", reading(1, 1, 1));
         assertThat(reported().getMean().hasMemoryBandwidthBytesPerSecond()).isFalse();
-        assertThat(board.gauges().lines()).noneMatch(line -> line.matches("surestate.*bandwidth.*"));
+        assertThat(board.gauges(node -> false).lines()).noneMatch(line -> line.matches("surestate.*bandwidth.*"));
         for (int value : List.of(0, 600)) {
             Telemetry.Builder measured = reading(1, 1, 1).toBuilder().setMemoryBandwidthBytesPerSecond(value);
             measured.getDevicesBuilder(0).setMemoryBandwidthMilli(value);
@@ -158,9 +158,25 @@ class TelemetryCacheTest {
         assertThat(reported().getMean().getDevices(0).getMemoryBandwidthMilli()).isEqualTo(300);
         assertThat(reported().getMax().getDevices(1).hasMemoryBandwidthMilli()).isFalse();
         assertThat(board.of("n")).isEqualTo(reading(1));
-        assertThat(board.gauges().lines())
+        assertThat(board.gauges(node -> false).lines())
                 .contains(
                         "surestate_node_memory_bandwidth_bytes_per_second{node=\"n\"} 600.0",
                         "surestate_node_device_memory_bandwidth_ratio{node=\"n\"} 0.6");
+    }
+
+    @Test
+    void unknownReadingsHaveNoSeries() {
+        board.recordTelemetry("hung", Telemetry.getDefaultInstance());
+        board.recordTelemetry("plain", Telemetry.getDefaultInstance());
+        board.recordTelemetry(
+                "mig",
+                Telemetry.newBuilder()
+                        .addDevices(DeviceTelemetry.newBuilder().setUseUnknown(true))
+                        .build());
+
+        assertThat(board.gauges(node -> !node.equals("plain"))
+                        .lines()
+                        .filter(line -> line.matches("surestate_node_(device_use|temperature|device.*hung).*")))
+                .containsExactly("surestate_node_device_use_ratio{node=\"plain\"} 0.0");
     }
 }
