@@ -84,6 +84,20 @@ final class RemoteTasks {
         });
     }
 
+    /** Returns whether the node's supervisor has stored its exit code, which a killed one cannot. No answer counts as no. */
+    boolean hasSupervisorFinished() {
+        String status = StepProtocol.STATE_DIRECTORY + "/" + StepProtocol.STEP_DIRECTORY_PREFIX + step + "/status";
+        ExecStart start = target.toBuilder()
+                .clearCommand()
+                .addAllCommand(List.of("/bin/sh", "-c", "test -s \"${SURESTATE_HOSTFILE%/*/*}/$0\"", status))
+                .build();
+        try (ExecCall call = session.exec(start)) {
+            return copyOutput(call, context.out()) == 0;
+        } catch (SurestateException refused) {
+            return false;
+        }
+    }
+
     String name() {
         return node;
     }

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 /** Runs a step from a JVM inside its job. The tasks on this node are descendants of srun, and each other node costs one Exec. */
 final class StepCoordinator {
     private static final Duration STOP_MARGIN = Duration.ofSeconds(StepProtocol.STOP_MARGIN_SECONDS);
-    private static final int KILLED = StepProtocol.SIGNAL_BASE + 9;
 
     private final CliContext context;
     private final Connection connection;
@@ -198,14 +197,23 @@ final class StepCoordinator {
     }
 
     private void nodeEnded(int node, int code, Optional<PmiExchange> pmi) {
-        // Its supervisor may have been killed, and the code of another node may hide that.
-        if (code == KILLED) {
-            journal.abort();
-        }
+
         pmi.ifPresent(exchange -> exchange.ended(node, code));
         if (code != 0 && step.first().killsOnBadExit()) {
             aborted.complete(code);
         }
+        // Such a code is either that of a task, or that of a killed supervisor which has left its tasks behind.
+        if (code > StepProtocol.SIGNAL_BASE
+                && !journal.isAborted()
+                && !hasSupervisorFinished(step.shares().get(node))) {
+            journal.abort();
+        }
+    }
+
+    private boolean hasSupervisorFinished(Slots.Share share) {
+        return job.isLocal(share.host())
+                ? !journal.hasSupervisorFile()
+                : remote(share).hasSupervisorFinished();
     }
 
     private int awaitAll() {

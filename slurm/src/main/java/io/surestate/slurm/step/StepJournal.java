@@ -25,6 +25,7 @@ final class StepJournal {
     private final int number;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean keepsDirectory;
+    private volatile boolean aborted;
 
     StepJournal(JobAllocation job, int number, InstantSource time) {
         this.job = job;
@@ -50,6 +51,16 @@ final class StepJournal {
     /** Tells the agent that the step may have left processes on its nodes, although it was not cancelled. */
     void abort() {
         log("abort");
+        aborted = true;
+    }
+
+    boolean isAborted() {
+        return aborted;
+    }
+
+    /** The supervisor on this node deletes that file unless it is killed. */
+    boolean hasSupervisorFile() {
+        return Files.exists(Path.of(job.stepDirectory(number) + ".supervisor"));
     }
 
     /** Adds a request for the step's supervisors, as {@code surestate-step-control} does. */

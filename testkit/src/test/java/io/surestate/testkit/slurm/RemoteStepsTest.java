@@ -107,6 +107,19 @@ class RemoteStepsTest extends TwoNodeSlurm {
     }
 
     @Test
+    void daemonsOutlastAnyExitCodeOfTheirTaskButNotAKilledSupervisor() throws Exception {
+        assertThat(batch("""
+        #SBATCH -N2 --stop-grace=1s
+        try() {
+          srun -N$1 -n$1 sh -c 'exec 9>device$SLURM_PROCID; flock 9; setsid tail -f /dev/null >/dev/null 2>&1 & '"$2" || true
+          srun -N$1 -n$1 sh -c 'flock -n device$SLURM_PROCID echo gone || echo stays' | xargs; rm device*
+        }
+        try 1 'exit 137'; try 2 'exit 137'; try 2 'exit 143'
+        for rank in 0 1; do try 2 '[ $SLURM_PROCID != '$rank' ] || kill -KILL $PPID'; done
+        """)).containsExactly("stays", "stays stays", "stays stays", "gone gone", "gone gone");
+    }
+
+    @Test
     void bytesOfAnyEncodingReachTheOtherNode() throws Exception {
         assertThat(batch(JOB + """
                 TEXT=$'gr\\xfcn' srun -n1 -t 5 sh -c 'printf %s "$TEXT$0" | od -An -tx1' $'\\xe9'

@@ -18,11 +18,9 @@ import java.util.stream.Stream;
 /** Learns how the steps of a task have ended, from the log of their sruns and from their nodes, and tells the owner. Not thread-safe. */
 final class StepEnds {
     private static final Pattern REPORT =
-            Pattern.compile("(start|cancel|abort|end) (1?[0-9]{1,9}) [0-9]+ ?([0-9]*).*", Pattern.DOTALL);
+            Pattern.compile("(start|cancel|abort|end) (1?[0-9]{1,9}) [0-9].*", Pattern.DOTALL);
 
-    /** A supervisor that was killed, or that has ended its ranks early, gives one of these exit codes. */
-    private static final String KILLED = "137";
-
+    /** This exit code is recorded for a step whose srun has died. */
     private static final String TERMINATED = "143";
 
     /** So many nodes are asked at one time. */
@@ -74,7 +72,7 @@ final class StepEnds {
                 open.add(number);
             } else if (!report.group(1).equals("end")) {
                 cutShort.add(number);
-            } else if (cutShort.contains(number) || List.of(KILLED, TERMINATED).contains(report.group(3))) {
+            } else if (cutShort.contains(number)) {
                 open.remove(number);
                 owner.cancel(ticket);
             } else {

@@ -118,7 +118,9 @@ class StepServerTest {
     @CsvSource({
         "end 0 5 0, granted 1",
         "end 0 5 3, granted 1",
-        "end 0 5 137, busy",
+        "end 0 5 137, granted 1",
+        "end 0 5 143, granted 1",
+        "abort 0 5;end 0 5 137, busy",
         "cancel 0 5;end 0 5 0, busy",
         "abort 0 5;end 0 5 1, busy",
         "nonsense, busy"
