@@ -140,7 +140,7 @@ class SurestateNodesTest {
                 .contains("expected: either spec, or compute_units");
         assertThat(Read.problem(HardwareFormat.SURESTATE, NODE + DESCRIPTION)).contains("spec and compute_units");
         assertThat(Read.problem(HardwareFormat.SURESTATE, "nodes: [&a {name: x}, *b]"))
-                .contains("alias: b");
+                .contains("expected: an anchor");
         assertThat(Read.problem(HardwareFormat.SURESTATE, "a: ".repeat(1_000))).startsWith("file:");
     }
 }

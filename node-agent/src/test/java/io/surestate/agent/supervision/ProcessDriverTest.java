@@ -155,6 +155,7 @@ class ProcessDriverTest extends TaskDriverContract {
                         "LOGNAME=" + System.getProperty("user.name"),
                         "TARGET=it's 20",
                         "SSCTL_SERVER=127.0.0.1:7300",
+                        "SURESTATE_SERVERS_FILE=" + root.resolve("lib/servers"),
                         "SURESTATE_JOB=j",
                         "SURESTATE_TENANT=default",
                         "SURESTATE_JOB_UID=7-0",

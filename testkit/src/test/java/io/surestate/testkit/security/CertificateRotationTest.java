@@ -96,6 +96,7 @@ class CertificateRotationTest {
         try (ProcessCluster started = ProcessCluster.of(layout)) {
             cluster = started;
             start(layout);
+            awaitLog("n1", "Node n1 registered");
             ssctl(job + file("ca.pem") + " -- true");
 
             for (String server : SERVERS) {
