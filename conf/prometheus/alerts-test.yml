@@ -335,6 +335,29 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="attestation",name="tdx"}', values: '1000000+0x30'}
+      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="evidence",name="n1"}', values: '2000000+0x30'}
+      - {series: 'surestate_login_tls_reload_failed{instance="s1",name="l1"}', values: '1+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateCredentialExpiring
+        exp_alerts: []
+      - eval_time: 25m
+        alertname: SurestateCollateralExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: attestation, name: tdx}
+            exp_annotations:
+              summary: The attestation collateral of tdx expires within 14 days
+              runbook_url: docs/operate/runbook.md#surestatecollateralexpiring
+      - eval_time: 25m
+        alertname: SurestateCertificateUnusable
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: s1, name: l1}
+            exp_annotations:
+              summary: The new certificate files of l1 are unusable
+              runbook_url: docs/operate/runbook.md#surestatecertificateunusable
+  - interval: 1m
+    input_series:
       - {series: 'surestate_tls_reload_failed{instance="s1"}', values: '1+0x30'}
     alert_rule_test:
       - eval_time: 25m
@@ -493,26 +516,3 @@ tests:
       - eval_time: 25m
         alertname: SurestateJobWaitsLong
         exp_alerts: []
-  - interval: 1m
-    input_series:
-      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="attestation",name="tdx"}', values: '1000000+0x30'}
-      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="evidence",name="n1"}', values: '2000000+0x30'}
-      - {series: 'surestate_login_tls_reload_failed{instance="s1",name="l1"}', values: '1+0x30'}
-    alert_rule_test:
-      - eval_time: 25m
-        alertname: SurestateCredentialExpiring
-        exp_alerts: []
-      - eval_time: 25m
-        alertname: SurestateCollateralExpiring
-        exp_alerts:
-          - exp_labels: {severity: warning, kind: attestation, name: tdx}
-            exp_annotations:
-              summary: The attestation collateral of tdx expires within 14 days
-              runbook_url: docs/operate/runbook.md#surestatecollateralexpiring
-      - eval_time: 25m
-        alertname: SurestateCertificateUnusable
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: s1, name: l1}
-            exp_annotations:
-              summary: The new certificate files of l1 are unusable
-              runbook_url: docs/operate/runbook.md#surestatecertificateunusable

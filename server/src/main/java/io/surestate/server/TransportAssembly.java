@@ -101,8 +101,8 @@ final class TransportAssembly implements AutoCloseable {
     }
 
     private static boolean hasDevices(ServerContext server, String node) {
-        return server.api()
-                .reads()
+        return server.controllers()
+                .views()
                 .newest()
                 .state()
                 .node(node)

@@ -71,7 +71,7 @@ class CertificateReloaderTest {
                 servers.add(this);
                 new Thread(this::serve).start();
             } else {
-                reloader = CertificateReloader.ofHost(store, "agent", "n1"::equals, this::servers);
+                reloader = CertificateReloader.ofHost(store, "agent", "n1"::equals, this);
                 port.close();
             }
         }

@@ -28,7 +28,7 @@ public final class AttestationSubsystem implements Subsystem {
         server.meters()
                 .collect(samples -> CollateralMetrics.sample(
                         ResourceKinds.ATTESTATION
-                                .in(server.api().reads().newest().state())
+                                .in(server.controllers().views().newest().state())
                                 .values(),
                         controller.collateralExpiries(),
                         samples));

@@ -32,7 +32,7 @@ public final class DiscoverySubsystem implements Subsystem {
         this.server = server;
         this.tls = tls;
         Supplier<ClusterMembers> members =
-                Suppliers.memoizeWithExpiration(() -> members(server), Duration.ofMillis(MEMBERS_REUSE_MILLIS))::get;
+                Suppliers.memoizeWithExpiration(() -> members(server), Duration.ofMillis(MEMBERS_REUSE_MILLIS));
         agents = new ConnectedAgents(members);
         service = new DiscoveryService(server, members, agents);
     }

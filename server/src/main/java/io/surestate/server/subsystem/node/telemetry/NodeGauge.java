@@ -26,7 +26,7 @@ enum NodeGauge {
     TEMPERATURE("temperature_celsius", "Temperature of the hottest device or processor") {
         @Override
         double of(Telemetry last, int strain) {
-            return last.getTemperatureCelsius() == 0 ? Double.NaN : last.getTemperatureCelsius();
+            return last.getTemperatureCelsius();
         }
     },
     POWER("power_ratio", "Power of all devices as a part of their limit") {
@@ -41,10 +41,9 @@ enum NodeGauge {
         @Override
         double of(Telemetry last, int strain) {
             return last.getDevicesList().stream()
-                            .filter(device -> !device.getUseUnknown())
                             .mapToInt(DeviceTelemetry::getUseMilli)
                             .average()
-                            .orElse(last.getDevicesCount() == 0 ? 0 : Double.NaN)
+                            .orElse(0)
                     / MILLI;
         }
     },
@@ -123,8 +122,9 @@ enum NodeGauge {
     /** NaN = not measured: the node has no such series. */
     abstract double of(Telemetry last, int strain);
 
-    boolean isOfDevices() {
-        return metric.startsWith("surestate_node_device_");
+    /** The hottest part of a node is unknown while its devices are. */
+    boolean needsDeviceReadings() {
+        return this == TEMPERATURE || metric.startsWith("surestate_node_device_");
     }
 
     void describe(StringBuilder text) {

@@ -212,7 +212,7 @@ public final class TelemetryCache implements NodeSignals {
                 if (text.isEmpty()) {
                     gauge.describe(text);
                 }
-                if (!(unread && gauge.isOfDevices())) {
+                if (!(unread && gauge.needsDeviceReadings())) {
                     gauge.write(text, node, last, observed.strain());
                 }
             }
