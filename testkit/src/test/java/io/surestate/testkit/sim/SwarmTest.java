@@ -152,4 +152,14 @@ class SwarmTest {
 
         assertThat(seen).contains("domain-cordons", "restart-awaits-replacement");
     }
+
+    @Test
+    @Tag("simulation")
+    void noJobWaitsForEverForThePoolsUnknownHardware() {
+        assertThat(LongStream.rangeClosed(1, ALL)
+                        .mapToObj(seed -> SimSettings.of(seed).with(SimFeature.CLASS_LIMITS, SimFeature.NODE_POOL))
+                        .anyMatch(settings ->
+                                Seeds.run(settings, directory).counted().containsKey("class-refused-late")))
+                .isTrue();
+    }
 }

@@ -14,6 +14,7 @@ import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetHistoryLimits;
 import io.surestate.server.fixture.BatchCluster;
+import io.surestate.server.subsystem.job.batch.JobResolver;
 import io.surestate.statemachine.StateView;
 import java.util.List;
 import java.util.Optional;
@@ -192,5 +193,17 @@ class FullHistoryTest {
         finish(25, false);
         assertThat(Stream.of("long", "array", "array_0").map(this::finished)).allMatch(Optional::isEmpty);
         assertCountIsTrue();
+    }
+
+    @Test
+    void aPurgedElementThatSucceededIsNotShownAsCancelled() {
+        limit(false);
+        cluster.submit("array", spec -> spec.getArrayBuilder().setIndices("0-2").setMaxRunning(1));
+        cluster.succeed("array_0");
+        finish(40, false);
+        cluster.cancel("array");
+
+        assertThat(new JobResolver(cluster.view(), "default").find("array_0")).isEmpty();
+        assertThat(cluster.phase("array_2")).isEqualTo("CANCELLED");
     }
 }

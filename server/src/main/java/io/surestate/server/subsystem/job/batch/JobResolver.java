@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job.batch;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
+import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.Job;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.JobArrays;
@@ -61,11 +62,18 @@ public record JobResolver(StateView view, String tenant) {
         if (JobArrays.queued(array).contains(index)) {
             return Optional.of(JobArrays.placeholder(array, index, JobArrays.QUEUED));
         }
-        return array.getStatus().getArray().getCancelled() > 0
+        return mayBeCancelled(array.getStatus().getArray(), index)
                         && IndexSet.parse(array.getSpec().getArray().getIndices())
                                 .contains(index)
                 ? Optional.of(JobArrays.cancelledPlaceholder(
                         view.state().meta(), array, index, "cancelled while queued, or deleted from history"))
                 : Optional.empty();
+    }
+
+    /** An array outlasts the records of its elements, and lists only the first ones that did not succeed. */
+    private static boolean mayBeCancelled(ArrayStatus counts, int index) {
+        IndexSet unsuccessful = IndexSet.parse(counts.getUnsuccessful());
+        return counts.getCancelled() > 0
+                && (unsuccessful.contains(index) || unsuccessful.size() < counts.getCancelled() + counts.getFailed());
     }
 }
