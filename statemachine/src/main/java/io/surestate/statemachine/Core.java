@@ -156,9 +156,10 @@ public final class Core {
         if (time == meta.getTimeMillis() && !WallOffset.isOutdated(meta, time, entry.getWallMillis())) {
             return state;
         }
-        Change advance = new Change.MetaPut(
+        Change.MetaPut advance = new Change.MetaPut(
                 WallOffset.measured(meta.toBuilder().setTimeMillis(time).build(), time, entry.getWallMillis()));
         changes.add(advance);
+        CapacityChanges.ofClockStep(meta, advance.meta()).ifPresent(changes::add);
         return state.apply(advance);
     }
 

@@ -260,6 +260,9 @@ public final class FeatureLevels {
     /** A restore records when its backup was taken, so that the hours of running tasks stay in their periods. */
     public static final int RESTORE_POINTS = 12;
 
+    /** The history of capacity records when the wall clock steps back. */
+    public static final int CLOCK_STEP_ROWS = 12;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 12;
 

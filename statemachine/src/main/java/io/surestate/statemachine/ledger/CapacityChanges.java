@@ -3,6 +3,7 @@ package io.surestate.statemachine.ledger;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CapacityChange;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.NodeCapacity;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.PoolMember;
@@ -26,6 +27,8 @@ import java.util.function.Predicate;
 public final class CapacityChanges {
     /** More than any one device draws. */
     private static final long AMPLE_WATTS = 10_000;
+
+    private static final long CLOCK_STEP_MILLIS_MAX = 86_400_000;
 
     private CapacityChanges() {}
 
@@ -69,6 +72,25 @@ public final class CapacityChanges {
         }
         rows.forEach(row -> txn.add(
                 new Change.CapacityChanged(row.setTimeMillis(txn.wallMillis()).build())));
+    }
+
+    /**
+     * Returns a row with only a time if the wall clock has stepped back. Readers date no change later than the row after it, so a node that
+     * a fast clock has registered counts from here on. A step of over a day gets no row, lest a broken clock redate all history.
+     */
+    public static Optional<Change> ofClockStep(ClusterMeta before, ClusterMeta after) {
+        long back = before.getWallOffsetMillis() - after.getWallOffsetMillis();
+        return back > 0 && back <= CLOCK_STEP_MILLIS_MAX && after.getFeatureLevel() >= FeatureLevels.CLOCK_STEP_ROWS
+                ? Optional.of(new Change.CapacityChanged(CapacityChange.newBuilder()
+                        .setTimeMillis(after.getTimeMillis() + after.getWallOffsetMillis())
+                        .build()))
+                : Optional.empty();
+    }
+
+    public static boolean isClockStep(CapacityChange row) {
+        return row.getNode().isEmpty()
+                && row.getBudget().isEmpty()
+                && row.getReserved().isEmpty();
     }
 
     private static void addBudgets(ClusterState before, ClusterState after, List<CapacityChange.Builder> rows) {

@@ -13,6 +13,7 @@ import io.surestate.api.v1.PageInfo;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
 import io.surestate.statemachine.history.HistoryReader;
+import io.surestate.statemachine.ledger.CapacityChanges;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
@@ -142,6 +143,9 @@ final class LedgerLists {
     private static void addCapacityChanges(HistoryReader history, long sinceMillis, ListHistoryResponse.Builder reply) {
         long[] bytes = {0};
         history.visitCapacityChanges(change -> {
+            if (CapacityChanges.isClockStep(change)) {
+                return true;
+            }
             if (change.getTimeMillis() < sinceMillis) {
                 return false;
             }

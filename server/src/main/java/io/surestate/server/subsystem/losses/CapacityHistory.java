@@ -88,7 +88,7 @@ final class CapacityHistory {
             if (!change.getExhausted()) {
                 exhaustedUntil.put(change.getBudget(), time);
             }
-        } else {
+        } else if (!CapacityChanges.isClockStep(change)) {
             Optional.ofNullable(reservations.remove(change.getReserved()))
                     .ifPresent(reserved -> holdBack(reserved, time));
             if (change.hasReservation()) {

@@ -349,4 +349,17 @@ class LossReportTest {
         assertThat(seconds("")).containsOnly(entry("DOWN", 8L * 3_800), entry("NO_DEMAND", 8L * 3_800));
         assertThat(statement("").getIncomplete()).isFalse();
     }
+
+    @ParameterizedTest
+    @CsvSource({"11, 0", "12, 80"})
+    void aNodeThatAFastClockHasRegisteredCountsOnceTheClockIsSetBack(int level, long deviceSeconds) {
+        cluster = new BatchCluster(level).gpuNode("n", 8, "H100");
+        cluster.server.jumpWall(-600_000);
+        cluster.advanceSeconds(100);
+        long now = cluster.inSeconds(0);
+
+        LossStatement last = new LossReport(cluster.view(), now, now - 10_000, now, uid -> 0).statement("", 10);
+
+        assertThat(Math.round(3_600 * last.getCapacityDeviceHours())).isEqualTo(deviceSeconds);
+    }
 }
