@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /** No read and no progress mark of a watch is older than it claims to be. */
 final class Freshness {
     private final History history;
-    /** Holds the newest revision that some client had been told of, by time. */
+    /** Holds the newest revision that some client had received, by time. */
     private final TreeMap<Long, Long> known = new TreeMap<>();
 
     Freshness(History history) {
