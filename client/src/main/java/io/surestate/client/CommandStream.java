@@ -20,23 +20,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries commands to one server on one stream. A message takes all commands that wait when the network thread gets to it.
- *
- * <p>Blocking callers that were answered together wake one by one. If the first were sent at once, they would take several log
- * entries instead of one. So a message waits until they are all back, or for a millisecond. Thread-safe.
- */
+/** Carries commands to one server on one stream. A message takes all commands that wait when {@link CommandLinger} lets them go. Thread-safe. */
 final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     /** The field tag and the length of a command take at most this much. */
     private static final int FRAMING_BYTES = 4;
 
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LINGER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private enum State {
         OPENING,
@@ -54,11 +48,9 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     private List<StreamedCommand> unsent = new ArrayList<>();
     private State state = State.OPENING;
     private long sequence;
-    /** Counts the callers that have just been answered and have sent nothing since. */
-    private int expected;
-
-    private long answeredNanos = System.nanoTime() - LINGER_NANOS;
-    private @Nullable Future<?> linger;
+    private final CommandLinger linger = new CommandLinger();
+    private boolean sendIsDue;
+    private boolean timerIsSet;
     /** Holds when the next check for commands that are past their deadlines is due. */
     private @Nullable Deadline nextExpiry;
 
@@ -95,16 +87,16 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
 
     /** Returns whether several callers have just been answered, so that the next command is unlikely to stay alone. */
     synchronized boolean expectsSeveral() {
-        return expected > 1 && lingerNanosLeft() > 0;
-    }
-
-    private long lingerNanosLeft() {
-        return answeredNanos + LINGER_NANOS - System.nanoTime();
+        return linger.expected(System.nanoTime()) > 1;
     }
 
     /** Queues the command, or returns false if the stream takes no commands now. */
     synchronized boolean offer(CommandCall<?, ?> command) {
-        if (state != State.OPEN || !scheduleSend(command)) {
+        if (state != State.OPEN) {
+            return false;
+        }
+        linger.queued(command.hasCaller(), System.nanoTime());
+        if (!scheduleSend()) {
             return false;
         }
         sequence++;
@@ -115,20 +107,20 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     }
 
     /** Returns false once the client is closed. */
-    private boolean scheduleSend(CommandCall<?, ?> command) {
-        if (command.hasCaller() && expected > 0) {
-            expected--;
+    private boolean scheduleSend() {
+        long waitNanos = linger.waitNanos(System.nanoTime());
+        if (sendIsDue || waitNanos == 0) {
+            sendIsDue = sendIsDue || onLoop(0, this::send);
+            return sendIsDue;
         }
-        long waitNanos = expected > 0 ? lingerNanosLeft() : 0;
-        try {
-            if (waitNanos > 0 && unsent.isEmpty()) {
-                linger = loop.schedule(this::send, waitNanos, TimeUnit.NANOSECONDS);
-            } else if (waitNanos <= 0 && (unsent.isEmpty() || (linger != null && linger.cancel(false)))) {
-                loop.execute(this::send);
-            }
-            return true;
-        } catch (RejectedExecutionException closed) {
-            return false;
+        timerIsSet = timerIsSet || onLoop(Math.min(waitNanos, LINGER_CHECK_NANOS), this::checkLinger);
+        return timerIsSet;
+    }
+
+    private synchronized void checkLinger() {
+        timerIsSet = false;
+        if (!unsent.isEmpty()) {
+            scheduleSend();
         }
     }
 
@@ -165,6 +157,10 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
     private synchronized List<StreamedCommand> takeUnsent() {
         List<StreamedCommand> taken = unsent;
         unsent = new ArrayList<>();
+        sendIsDue = false;
+        if (!taken.isEmpty()) {
+            linger.sent(taken.get(0).getSequence(), System.nanoTime());
+        }
         return taken;
     }
 
@@ -219,12 +215,12 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return headers;
     }
 
+    /** Counts all results before the first caller can come back. */
     private synchronized void received(StreamCommandsResponse response) {
-        expected = lingerNanosLeft() > 0 ? expected : 0;
-        answeredNanos = System.nanoTime();
+        long now = System.nanoTime();
         for (StreamedResult result : response.getResultsList()) {
             CommandCall<?, ?> command = unanswered.get(result.getSequence());
-            expected += command != null && command.hasCaller() ? 1 : 0;
+            linger.answered(result.getSequence(), command != null && command.hasCaller(), now);
         }
         if (state == State.OPENING) {
             state = State.OPEN;
@@ -248,18 +244,18 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         return left;
     }
 
-    /** Schedules the work, unless the client is closed. */
+    /** Schedules the work, or returns false once the client is closed. */
     @SuppressWarnings("FutureReturnValueIgnored") // No caller waits for the work.
-    private void onLoop(long afterNanos, Runnable work) {
+    private boolean onLoop(long afterNanos, Runnable work) {
         try {
             if (afterNanos == 0) {
                 loop.execute(work);
             } else {
                 loop.schedule(work, afterNanos, TimeUnit.NANOSECONDS);
             }
+            return true;
         } catch (RejectedExecutionException closed) {
-            // Closing the client has ended the stream.
-
+            return false;
         }
     }
 }
