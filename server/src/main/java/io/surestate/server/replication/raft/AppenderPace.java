@@ -5,17 +5,19 @@ package io.surestate.server.replication.raft;
  *
  * @param unacknowledged whether entries were sent and not acknowledged yet
  * @param commitIndexBehind whether the follower has yet to hear of the newest commit
- * @param lastGapMillis for how long the follower had nothing to append before it was sent its newest entries
+ * @param closeAppends how many appends in a row have followed the one before within the linger time
  * @param heartbeatInMillis until the next periodic heartbeat
  */
 record AppenderPace(
         boolean unacknowledged,
         boolean commitIndexBehind,
         long sinceReplyMillis,
-        long lastGapMillis,
+        int closeAppends,
         long heartbeatInMillis) {
     /** Under load the next entry comes sooner and carries the commit index. */
-    private static final long LINGER_MILLIS = 3;
+    private static final long LINGER_MILLIS = 10;
+    /** A submission with its placement and its start is no load yet. */
+    private static final int APPENDS_OF_LOAD = 4;
 
     /** How long to wait when there is no entry to send. Ratis 3.3.0 does not wait at all after a connection failed. */
     long idleMillis() {
@@ -45,8 +47,17 @@ record AppenderPace(
         return commitIndexBehind && !unacknowledged ? lingerMillis() - sinceReplyMillis : Long.MAX_VALUE;
     }
 
-    /** Another entry is expected only if the last one came soon too. */
+    /** Returns {@code closeAppends} for an append that is sent now. */
+    int countAppend() {
+        return unacknowledged || sinceReplyMillis < LINGER_MILLIS ? Math.min(closeAppends + 1, APPENDS_OF_LOAD) : 0;
+    }
+
+    /** Returns {@code closeAppends} for an announcement that is sent now. A wait in vain means that the load is over. */
+    int countAnnouncement() {
+        return lingerMillis() > 0 ? 0 : closeAppends;
+    }
+
     private long lingerMillis() {
-        return lastGapMillis < LINGER_MILLIS ? LINGER_MILLIS : 0;
+        return closeAppends == APPENDS_OF_LOAD ? LINGER_MILLIS : 0;
     }
 }

@@ -17,7 +17,7 @@ class PacedAppender extends GrpcLogAppender {
     /** Each commit index is announced once; if that message is lost, the next heartbeat repeats it. */
     private long announced = RaftLog.INVALID_LOG_INDEX;
 
-    private long lastGapMillis = Long.MAX_VALUE;
+    private int closeAppends;
     private volatile boolean lingering;
 
     PacedAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -56,8 +56,9 @@ class PacedAppender extends GrpcLogAppender {
             throws RaftLogIOException {
         AppenderPace pace = pace();
         if (hasAppendEntries()) {
-            lastGapMillis = pace.unacknowledged() ? 0 : pace.sinceReplyMillis();
+            closeAppends = pace.countAppend();
         } else if (pace.isAnnouncementDue()) {
+            closeAppends = pace.countAnnouncement();
             announced = getRaftLog().getLastCommittedIndex();
             return super.newAppendEntriesRequest(callId, true);
         }
@@ -70,7 +71,7 @@ class PacedAppender extends GrpcLogAppender {
                 getRaftLog().getLastCommittedIndex()
                         > Math.max(announced, getFollower().getCommitIndex()),
                 getFollower().getLastRpcResponseTime().elapsedTimeMs(),
-                lastGapMillis,
+                closeAppends,
                 getHeartbeatWaitTimeMs());
     }
 }
