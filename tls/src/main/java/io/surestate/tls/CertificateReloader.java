@@ -76,7 +76,10 @@ public final class CertificateReloader {
         store.use(new TlsMaterial(both, before.own()));
         if (!next.own().equals(before.own())) {
             TlsMaterial renewed = new TlsMaterial(both, next.own());
-            require(checks.peerProblem(store.current(), renewed));
+            String trusted =
+                    "; meanwhile all authorities of the new CA file are trusted too, so restore that file if it is wrong";
+            require(checks.peerProblem(store.current(), renewed)
+                    .map(problem -> both.size() > 1 ? problem + trusted : problem));
             store.use(renewed);
         }
         if (!next.authorities().containsAll(both)) {

@@ -301,4 +301,14 @@ class CertificateReloaderTest {
         agent.store.recordConnectionFailure();
         assertThat(agent.problem()).isEmpty();
     }
+
+    @Test
+    void theRefusalOfAnotherClustersFilesSaysThatTheirAuthorityIsTrusted() throws IOException {
+        Host server = new Host(SERVER);
+        new Host(SERVER).problem();
+        server.trust(next);
+        server.renew(SERVER, next);
+
+        server.assertKeepsItsCertificate("the new CA file are trusted too");
+    }
 }

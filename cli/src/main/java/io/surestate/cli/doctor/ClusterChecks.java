@@ -143,7 +143,7 @@ final class ClusterChecks {
                 Finding.warning(
                         "certificates",
                         "agents whose certificates expire soon or are unusable",
-                        "ssctl cluster renew: docs/operate/tls.md"),
+                        "ssctl node get NODE says which; correct refused files before a restart, or ssctl cluster renew: docs/operate/tls.md"),
                 status -> status.getConditionsList().stream().anyMatch(ClusterChecks::isCertificate));
         return Finding.orOk(problems, "nodes", seen.status().getNodesReady() + " ready");
     }

@@ -17,7 +17,7 @@ import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Keeps a host's {@link ServerAddresses} in a file, and its clients up to date. Thread-safe; only changes wait for the disk. */
+/** Keeps a host's {@link ServerAddresses} in a file, and its clients up to date. Thread-safe; readers of the list never wait for the disk. */
 public final class KnownServers {
     private final PublishedFile file;
     private final Consumer<String> log;
@@ -83,7 +83,9 @@ public final class KnownServers {
         }
     }
 
-    synchronized void save() {
-        file.write(list.text());
+    void save() {
+        synchronized (file) {
+            file.write(list.text());
+        }
     }
 }

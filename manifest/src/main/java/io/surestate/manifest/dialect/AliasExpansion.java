@@ -147,6 +147,9 @@ final class AliasExpansion {
         for (int i = 0; i < pairs.size(); i += 2) {
             Value value = pairs.get(i + 1);
             if (pairs.get(i).text().equals("<<") && value.end().isPresent()) {
+                if (!inherited.isEmpty()) {
+                    throw at(pairs.get(i).start(), "<<: given twice (expected: one list, as in <<: [*a, *b])");
+                }
                 inherited.addAll(value.start().is(Event.ID.SequenceStart) ? value.children() : List.of(value));
             } else {
                 result.addAll(pairs.subList(i, i + 2));

@@ -336,4 +336,10 @@ class ManifestReaderTest {
                     .isEqualTo(2);
         }
     }
+
+    @Test
+    void refusesTwoMergeKeysSinceParsersDisagreeOnTheirOrder() {
+        assertThatThrownBy(() -> read("{labels: &a {a: b}, env: {<<: *a, <<: {a: c}}}"))
+                .hasMessageContaining("<<: given twice");
+    }
 }
