@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -179,7 +180,9 @@ abstract class StepContainerFixture {
         assertThat(processes("squashfuse")).isEmpty();
         assertThat(processes("squashfuse_ll")).isEmpty();
         assertThat(Files.readString(Path.of("/proc/self/mountinfo"))).doesNotContain(root.toString());
-        assertThat(state().toFile().list()).noneMatch(name -> name.startsWith("container-"));
+        // The directory itself may be gone, because a job deletes it at its end.
+        assertThat(Objects.requireNonNullElse(state().toFile().list(), new String[0]))
+                .noneMatch(name -> name.startsWith("container-"));
     }
 
     private Path state() {
