@@ -166,13 +166,16 @@ class Client:
             query.update(attempt=task["attempt"], source="STDERR" if stderr else "STDOUT", follow=follow)
             yield from _streams.output(self._transport, f"{path}/tasks/{task['group']}/{index}/output", query)
 
-    def watch(self, kinds: Sequence[str] = (), *, initial: bool = False, resume: str = "") -> Iterator[Changes]:
+    def watch(
+        self, kinds: Sequence[str] = (), *, initial: bool = False, resume: str = "", stale: bool = False
+    ) -> Iterator[Changes]:
         """Yields each revision's changes of jobs, nodes, allocations or holds, from the first iteration on.
 
         `initial` starts with everything that exists; `resume` continues after an earlier resumeToken.
+        `stale` accepts what one server has, however old, and so outlasts the loss of the quorum.
         """
         query = {"kinds": kinds, "tenant": self._tenant, "initialList": initial and not resume, "resumeToken": resume}
-        return _streams.watch(self._transport, query)
+        return _streams.watch(self._transport, {**query, "stale": True} if stale else query)
 
     def _address(self, job: str | Job) -> tuple[str, Json]:
         name, tenant = (job, self._tenant) if isinstance(job, str) else (job["uid"], job["tenant"])

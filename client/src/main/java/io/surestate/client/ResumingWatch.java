@@ -145,6 +145,7 @@ public final class ResumingWatch implements AutoCloseable {
     private void resumeFrom(String token) {
         request = WatchRequest.newBuilder()
                 .setFilter(first.getFilter())
+                .setStale(first.getStale())
                 .setResumeToken(token)
                 .build();
     }

@@ -78,6 +78,18 @@ class ResumingWatchTest {
     }
 
     @Test
+    void aStaleWatchResumesAsOne() {
+        first.then(FakeWatch.gone(), FakeWatch.revision(5, "a"));
+        second.thenStays(FakeWatch.revision(6, "b"));
+        try (ResumingWatch watch = new ResumingWatch(
+                client, WatchRequest.newBuilder().setStale(true).build(), PATIENCE)) {
+            assertThat(jobs(watch.next().orElseThrow())).containsExactly("a");
+            assertThat(jobs(watch.next().orElseThrow())).containsExactly("b");
+        }
+        assertThat(second.requests.get(0).getStale()).isTrue();
+    }
+
+    @Test
     void goesOnAfterTheRequestDuringWhichItWasOpened() throws Exception {
         WatchResponse[] revisions = LongStream.rangeClosed(5, 5 + 3 * ClientLimits.WATCH_MESSAGES_AHEAD_MAX)
                 .mapToObj(revision -> FakeWatch.revision(revision, "job"))

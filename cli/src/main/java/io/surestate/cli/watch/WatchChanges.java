@@ -2,6 +2,7 @@ package io.surestate.cli.watch;
 
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchRequest;
@@ -75,6 +76,9 @@ public final class WatchChanges extends ClusterCommand {
     @Option(names = "--list", description = "List the current state first.")
     private boolean list;
 
+    @Option(names = "--stale", description = "Watch what one server has, however old; works without a quorum.")
+    private boolean stale;
+
     @Mixin
     private final SelectorOption selector = new SelectorOption();
 
@@ -119,6 +123,7 @@ public final class WatchChanges extends ClusterCommand {
             GetJobRequest named = GetJobRequest.newBuilder()
                     .setTenant(session.tenant())
                     .setJob(job)
+                    .setRead(stale ? ReadOptions.newBuilder().setStale(true) : ReadOptions.newBuilder())
                     .build();
             filter.setJobUid(
                     session.call(JobsGrpc.getGetJobMethod(), named).getJob().getUid());
@@ -127,6 +132,7 @@ public final class WatchChanges extends ClusterCommand {
                 .setFilter(filter)
                 .setFromRevision(from)
                 .setInitialList(list)
+                .setStale(stale)
                 .build();
     }
 

@@ -39,7 +39,7 @@ public final class WatchOpening {
         checkStart(request);
         String job = request.getFilter().getJobUid();
         if (JobNumbers.isNumber(job)) {
-            return reads.linearizable().thenCompose(view -> {
+            return present(request).thenCompose(view -> {
                 WatchRequest.Builder byUid = request.toBuilder();
                 byUid.getFilterBuilder().setJobUid(JobScope.uid(view, job));
                 return watcher(byUid.build(), tenant, resources);
@@ -48,13 +48,13 @@ public final class WatchOpening {
         WatchScope scope = WatchScope.of(request.getFilter(), new JobsByUid(views::newest))
                 .within(tenant, resources, () -> views.newest().state());
         if (request.getInitialList()) {
-            return reads.linearizable().thenApply(view -> Watcher.listing(feed, scope, initialised(view)));
+            return present(request).thenApply(view -> Watcher.listing(feed, scope, initialised(view)));
         }
         Optional<ResumeToken> token = request.getResumeToken().isEmpty()
                 ? Optional.empty()
                 : Optional.of(ResumeToken.decode(request.getResumeToken()));
         long from = token.map(ResumeToken::revision).orElse(request.getFromRevision());
-        return reached(from).thenApply(view -> {
+        return (from == 0 ? present(request) : reached(from)).thenApply(view -> {
             String historyId = initialised(view).state().meta().getHistoryId();
             token.ifPresent(given -> checkHistory(given, historyId));
             RestoreGuard.checkRevision(view, "fromRevision", from);
@@ -75,10 +75,14 @@ public final class WatchOpening {
         }
     }
 
+    private CompletableFuture<StateView> present(WatchRequest request) {
+        return request.getStale() ? CompletableFuture.completedFuture(views.newest()) : reads.linearizable();
+    }
+
     /** A view of that revision or a later one, or the newest that the cluster has committed. */
     private CompletableFuture<StateView> reached(long revision) {
         StateView newest = views.newest();
-        return revision > 0 && newest.revision() >= revision && newest.state().initialised()
+        return newest.revision() >= revision && newest.state().initialised()
                 ? CompletableFuture.completedFuture(newest)
                 : reads.linearizable();
     }

@@ -20,6 +20,7 @@ import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.resource.ResourceKind;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -61,9 +62,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
             Refused why = Refused.of(
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "watch: this server has stopped following the cluster (expected: to resume on another server)");
-            running.forEach(stream -> stream.endSoon(why));
+            running.forEach(stream -> stream.endIfBounded(why));
         } else {
-            lag.confirm().thenRun(this::wakeAll);
+            lag.confirm().whenComplete((confirmed, failure) -> wakeAll());
         }
     }
 
@@ -105,6 +106,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
         WatchStream stream = new WatchStream(
                 (ServerCallStreamObserver<WatchResponse>) caller,
                 lag,
+                request.getStale(),
                 executor,
                 monotonicNanos,
                 ended -> forget(ended, principal));
@@ -120,7 +122,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
                 }
             }
             opening.watcher(request, Authorizer.queueFilter(request.getFilter().getTenant()), resources)
-                    .thenCompose(watcher -> lag.confirm().thenApply(confirmed -> watcher))
+                    .thenCompose(watcher -> request.getStale()
+                            ? CompletableFuture.completedFuture(watcher)
+                            : lag.confirm().thenApply(confirmed -> watcher))
                     .orTimeout(RequestDeadline.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((watcher, failure) -> {
                         if (failure == null) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream implements WatchSink {
     private final ServerCallStreamObserver<WatchResponse> out;
     private final ReplicaLag lag;
+    private final boolean stale;
     private final Executor executor;
     private final LongSupplier monotonicNanos;
     private final Consumer<WatchStream> onOver;
@@ -31,11 +32,13 @@ final class WatchStream implements WatchSink {
     WatchStream(
             ServerCallStreamObserver<WatchResponse> out,
             ReplicaLag lag,
+            boolean stale,
             Executor executor,
             LongSupplier monotonicNanos,
             Consumer<WatchStream> onOver) {
         this.out = out;
         this.lag = lag;
+        this.stale = stale;
         this.executor = executor;
         this.monotonicNanos = monotonicNanos;
         this.onOver = onOver;
@@ -58,9 +61,9 @@ final class WatchStream implements WatchSink {
         }
     }
 
-    /** From any thread: the stream ends in its next turn. */
-    void endSoon(Refused why) {
-        ending = why;
+    /** Ends the stream in its next turn, unless its reader accepts stale data. Any thread may call it. */
+    void endIfBounded(Refused why) {
+        ending = stale ? null : why;
         wake();
     }
 
@@ -107,7 +110,8 @@ final class WatchStream implements WatchSink {
             return false;
         }
         try {
-            return lag.isWithinLimit() && driven.turn(this, monotonicNanos.getAsLong()) == Watcher.Turn.AGAIN;
+            return (stale || lag.isWithinLimit())
+                    && driven.turn(this, monotonicNanos.getAsLong()) == Watcher.Turn.AGAIN;
         } catch (RuntimeException defect) {
             refuse(Replies.toGrpc(defect, Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "watch: ended by the server")));
             return false;

@@ -44,6 +44,7 @@ public final class WatchSubsystem implements Subsystem {
                                 "filter.resource_kinds",
                                 "filter.job_summaries",
                                 "initial_list",
+                                "stale",
                                 "from_revision",
                                 "resume_token"));
     }

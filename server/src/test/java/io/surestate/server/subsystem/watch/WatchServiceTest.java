@@ -196,6 +196,29 @@ class WatchServiceTest {
     }
 
     @Test
+    void aStaleWatchOpensAndGoesOnWithoutAQuorum() throws Exception {
+        lone.log().confirmReads(false);
+        Reader first = new Reader();
+        watch(first, WatchRequest.newBuilder().setStale(true).build()).request(10);
+        String token = first.take().getResumeToken();
+        Reader resumed = new Reader();
+        watch(
+                        resumed,
+                        WatchRequest.newBuilder()
+                                .setStale(true)
+                                .setResumeToken(token)
+                                .build())
+                .request(10);
+        resumed.take();
+
+        IntStream.range(0, ReplicaLag.UNCONFIRMED_POLLS_MAX).forEach(second -> service.poll());
+        apply(1);
+
+        assertThat(first.take().getRevision()).isEqualTo(revision);
+        assertThat(resumed.take().getRevision()).isEqualTo(revision);
+    }
+
+    @Test
     void moreWatchersThanOneTaskServesAllGetAChange() throws Exception {
         List<Reader> readers = Stream.generate(Reader::new).limit(300).toList();
         for (Reader reader : readers) {
