@@ -34,6 +34,9 @@ public final class GrowthSearch {
      * @param allowed the nodes that may be taken
      */
     public List<TaskPlacement> place(GrowthRequest request, NodeSet allowed) {
+        if (request.open().isEmpty()) {
+            return List.of();
+        }
         NodeFiller nodes = new NodeFiller(parts, request.shape(), request.topology());
         request.joined().values().forEach(nodes::count);
         NodeSet scope = bound(request, nodes, nodes.candidates(allowed));
