@@ -257,6 +257,15 @@ public final class FeatureLevels {
     /** A job that was accepted before the hardware of a node pool was known is checked against its classes afterwards. */
     public static final int LATE_SIZE_CHECKS = 12;
 
+    /** A job keeps the classes and the time limit that its user stated, and the time of its release. */
+    public static final int STATED_REQUESTS = 12;
+
+    /** A job can turn the delay of its growth off, so the scheduler may delay it. */
+    public static final int GROWTH_DELAYS = 12;
+
+    /** A job that was held while it ran begins no further attempt, neither on its spares nor by a move. */
+    public static final int HOLD_STOPS_RESTARTS = 12;
+
     /** A restore records when its backup was taken, so that the hours of running tasks stay in their periods. */
     public static final int RESTORE_POINTS = 12;
 

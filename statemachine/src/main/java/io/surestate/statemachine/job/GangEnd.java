@@ -63,6 +63,9 @@ public final class GangEnd {
             txn.put(LateSuccess.remember(
                     txn, entry, task, Tasks.pending(job.getUid(), task.getGroup(), task.getIndex(), attempt)));
         }
+        if (HeldJobs.blocksRestart(txn, job)) {
+            JobAllocations.release(txn, job.getUid(), "the job is held");
+        }
         boolean nominatedSlots = !txn.state().nominatedFor(job.getUid()).isEmpty();
         if (!nominatedSlots) {
             JobAllocations.releaseSpares(txn, job.getUid(), "the gang starts again elsewhere");

@@ -25,6 +25,11 @@ public final class HeldJobs {
         return edit.commit();
     }
 
+    /** Returns whether the job must return to the queue at the end of its attempt. */
+    static boolean blocksRestart(StateTransaction txn, Job job) {
+        return job.getSpec().getHeld() && txn.hasLevel(FeatureLevels.HOLD_STOPS_RESTARTS);
+    }
+
     /** A nomination would start the next attempt in spite of the hold. */
     private static Job withoutNomination(StateTransaction txn, Job job) {
         if (!txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS)

@@ -45,9 +45,10 @@ final class SpareFailover {
     static boolean nominate(StateTransaction txn, String uid, Predicate<Task> goes) {
         StateTransaction branch = txn.branch();
         JobEntry entry = branch.state().job(uid).orElseThrow();
-        boolean whole = entry.tasks().stream()
-                .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving())
-                .allMatch(task -> stays(task, goes) ? keep(branch, entry, task) : swap(branch, entry, task));
+        boolean whole = !HeldJobs.blocksRestart(txn, entry.job())
+                && entry.tasks().stream()
+                        .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving())
+                        .allMatch(task -> stays(task, goes) ? keep(branch, entry, task) : swap(branch, entry, task));
         if (whole) {
             txn.take(branch);
         }

@@ -12,6 +12,9 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.UpdateJob;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
@@ -77,6 +80,27 @@ class SpareFailoverTest {
                     .filteredOn(event -> event.getKind() == JobEventKind.JOB_EVENT_KIND_SWAPPED)
                     .extracting(JobEvent::getTask, JobEvent::getMessage)
                     .containsExactly(tuple("worker/1", "moves to n4"));
+        }
+    }
+
+    @Test
+    void aHeldGangReturnsToTheQueueInsteadOfTakingItsSpare() {
+        try (TestCluster cluster = TestCluster.with(NODES)) {
+            cluster.run(Commands.raiseLevel(FeatureLevels.HOLD_STOPS_RESTARTS));
+            String uid = start(cluster, 1);
+            cluster.run(Envelope.newBuilder()
+                    .setUpdateJob(UpdateJob.newBuilder()
+                            .setTenant(cluster.job(uid).getTenant())
+                            .setJob(uid)
+                            .setHeld(true))
+                    .build());
+
+            cluster.loseNode("n2");
+            stopped(cluster, uid);
+
+            assertThat(cluster.job(uid).getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
+            assertThat(cluster.state().counts().allocations()).isZero();
+            assertThat(cluster.events(uid)).noneMatch(event -> event.getKind() == JobEventKind.JOB_EVENT_KIND_SWAPPED);
         }
     }
 

@@ -17,7 +17,10 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.CordonNode;
+import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.UpdateJob;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Placer;
 import io.surestate.statemachine.fixture.Plans;
@@ -148,6 +151,28 @@ class CordonTest {
             assertThat(cluster.events(job.getUid()))
                     .extracting(JobEvent::getKind)
                     .contains(JobEventKind.JOB_EVENT_KIND_MOVED);
+        }
+    }
+
+    @Test
+    void aHeldGangThatIsMovedWaitsForItsRelease() {
+        try (TestCluster cluster = TestCluster.with("n1", "n2", "n3")) {
+            cluster.run(Commands.raiseLevel(FeatureLevels.HOLD_STOPS_RESTARTS));
+            Job job = cluster.start("train", wide());
+            cluster.run(Envelope.newBuilder()
+                    .setUpdateJob(UpdateJob.newBuilder()
+                            .setTenant(job.getTenant())
+                            .setJob(job.getUid())
+                            .setHeld(true))
+                    .build());
+            cluster.run(Commands.drain("n1", 0));
+
+            assertThat(move(cluster, cluster.job(job.getUid()), "n1").getPlan().getConflictsList())
+                    .isEmpty();
+            cluster.reportAll(job.getUid(), TaskState.TASK_STATE_CANCELLED);
+
+            assertThat(status(cluster, job).getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
+            assertThat(cluster.state().counts().allocations()).isZero();
         }
     }
 
