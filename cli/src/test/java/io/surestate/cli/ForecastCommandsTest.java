@@ -112,6 +112,15 @@ class ForecastCommandsTest {
     }
 
     @Test
+    void replaysAGpuTraceOnAPool() throws IOException {
+        Path trace = Files.writeString(directory.resolve("gpus.csv"), "submission_time,duration,num_gpu\n0,2700,16\n");
+        String command = "simulate --workload philly:" + trace + " --pool 5m,10m";
+
+        assertThat(out(command + " --procs 32")).containsPattern("5m,10m +2 +10.0% +10.0% +300 s +300 s +2 +0.0%");
+        assertThat(run(command).err()).contains("--procs: missing");
+    }
+
+    @Test
     void explainsWhyAPoolCanShortenTheMeanWait() throws IOException {
         Path log = Files.writeString(directory.resolve("long.swf"), """
                 ; MaxProcs: 4

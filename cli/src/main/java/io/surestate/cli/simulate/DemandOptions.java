@@ -7,6 +7,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
 import io.surestate.sim.demand.LogBacktest;
+import io.surestate.sim.external.PlainNodes;
 import io.surestate.sim.trace.TraceBounds;
 import java.util.List;
 import java.util.Optional;
@@ -30,13 +31,14 @@ final class DemandOptions {
             names = "--pool",
             paramLabel = "BOOT,IDLE[,WARM]",
             description =
-                    "swf: switch nodes with this boot time, idle time and warm reserve, such as 5m,10m, and compare waste and waits with a machine that is always on; may be repeated.")
+                    "swf, philly, gavel: switch nodes with this boot time, idle time and warm reserve, such as 5m,10m, and compare waste and waits with a machine that is always on; may be repeated.")
     private List<String> pools = List.of();
 
     @Option(
             names = "--node-procs",
             paramLabel = "N",
-            description = "swf, with --pool or --policy surestate: processors of each node. Default: 1.")
+            description =
+                    "With --pool, or swf with --policy surestate: processors or GPUs of each node. Default: 1 processor, or 8 GPUs.")
     private Optional<Integer> nodeProcessors = Optional.empty();
 
     /** Refuses {@code --node-procs} unless the replay puts the processors of a batch log into nodes. */
@@ -60,20 +62,27 @@ final class DemandOptions {
         return forecast || !periodic.isEmpty() || !pools.isEmpty();
     }
 
-    /** @param others the other options that were given, of which none applies */
-    void run(CliContext context, OutputFormat format, String workload, OptionValidator others) {
-        String other = periodic.isEmpty() ? "--pool" : "--periodic";
-        others.note("--periodic", forecast && !periodic.isEmpty(), List.of())
-                .note("--pool", !pools.isEmpty() && (forecast || !periodic.isEmpty()), List.of())
-                .checkNoneWith(forecast ? "--forecast" : other);
-        TraceFile trace = TraceFile.of("--workload", workload, List.of(TraceFile.SWF));
+    /** @param others the other options that were given, of which few apply */
+    void run(CliContext context, OutputFormat format, String workload, QueueOptions queue, OptionValidator others) {
         Printer printer = new Printer(context.out(), format);
+        if (!forecast && periodic.isEmpty()) {
+            others.except("--procs", "--gpu-type", "--throughputs").checkNoneWith("--pool");
+            TraceFile jobs = TraceFile.of("--workload", workload, TraceFile.QUEUE_FORMATS);
+            others.check(jobs.form());
+            boolean gpus = !jobs.form().equals(TraceFile.SWF);
+            int perNode = nodeProcessors.orElse(gpus ? PlainNodes.GPUS_PER_NODE : 1);
+            PoolSimulation.run(context, printer, QueueTraces.read(jobs, queue, Optional.empty()), pools, perNode, gpus);
+            return;
+        }
+
+        others.note("--periodic", forecast && !periodic.isEmpty(), List.of())
+                .note("--pool", !pools.isEmpty(), List.of())
+                .checkNoneWith(forecast ? "--forecast" : "--periodic");
+        TraceFile trace = TraceFile.of("--workload", workload, List.of(TraceFile.SWF));
         if (forecast) {
             BacktestTable.print(
                     printer,
                     TraceErrors.of(trace.file(), () -> LogBacktest.read(trace.file(), TraceBounds.ordinary())));
-        } else if (periodic.isEmpty()) {
-            PoolSimulation.run(context, printer, trace, pools, nodeProcessors());
         } else {
             PeriodicSimulation.run(context, printer, trace, periodic);
         }

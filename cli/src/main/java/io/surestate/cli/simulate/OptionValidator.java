@@ -17,6 +17,14 @@ final class OptionValidator {
         return this;
     }
 
+    /** Returns a validator of the other options. */
+    OptionValidator except(String... options) {
+        OptionValidator rest = new OptionValidator();
+        rest.forms.putAll(forms);
+        rest.forms.keySet().removeAll(List.of(options));
+        return rest;
+    }
+
     /** Refuses the first option that is for other forms. */
     void check(String form) {
         forms.forEach((option, belongsTo) -> {

@@ -11,19 +11,17 @@ import io.surestate.command.input.Durations;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
-import io.surestate.sim.batch.SwfLogs;
 import io.surestate.sim.batch.Workload;
 import io.surestate.sim.pool.PoolOutcome;
 import io.surestate.sim.pool.PoolReplay;
 import io.surestate.sim.pool.PoolSetting;
-import io.surestate.sim.trace.TraceBounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compares the waste and waits of node pools with those of a machine that is always on. */
@@ -36,12 +34,17 @@ final class PoolSimulation {
 
     private PoolSimulation() {}
 
-    static void run(CliContext context, Printer printer, TraceFile trace, List<String> pools, int nodeProcessors) {
+    static void run(
+            CliContext context,
+            Printer printer,
+            Workload workload,
+            List<String> pools,
+            int nodeProcessors,
+            boolean gpus) {
         Ranges.problem(OPTION + " (times given)", pools.size(), 1, SETTINGS_MAX).ifPresent(problem -> {
             throw CliException.usage(problem);
         });
-        Workload workload = TraceErrors.of(
-                trace.file(), () -> SwfLogs.whole(trace.file(), OptionalInt.empty(), TraceBounds.ordinary()));
+
         PeriodicSimulation.checkSize(workload, OPTION, PoolLimits.NODES_PER_POOL_MAX);
         int nodes = PoolReplay.nodes(workload, nodeProcessors);
         List<PoolSetting> settings =
@@ -49,11 +52,12 @@ final class PoolSimulation {
         List<Row> rows = new ArrayList<>();
         try (ProgressLine progress =
                 ProgressLine.on(context, (pools.size() + 1L) * workload.log().size(), "jobs")) {
-            PoolOutcome fixed = new PoolReplay(workload, nodeProcessors, Optional.empty(), progress::step).play();
+            PoolOutcome fixed = new PoolReplay(workload, nodeProcessors, gpus, Optional.empty(), progress::step).play();
             rows.add(new Row("always on", fixed, 0));
             for (int at = 0; at < settings.size(); at++) {
-                PoolOutcome pooled =
-                        new PoolReplay(workload, nodeProcessors, Optional.of(settings.get(at)), progress::step).play();
+                PoolOutcome pooled = new PoolReplay(
+                                workload, nodeProcessors, gpus, Optional.of(settings.get(at)), progress::step)
+                        .play();
                 rows.add(new Row(pools.get(at), pooled, pooled.meanWaitSeconds() - fixed.meanWaitSeconds()));
             }
         }
@@ -64,7 +68,11 @@ final class PoolSimulation {
                         .toList(),
                 () -> table(rows) + "  (" + Words.counted(nodes, "node")
                         + "; waste is powered time without a task; a shutdown takes " + PoolReplay.SHUTDOWN.toSeconds()
-                        + " s)\n" + overtaking(rows));
+                        + " s)\n"
+                        + workload.assumptions().stream()
+                                .map(note -> "  (" + note + ")\n")
+                                .collect(Collectors.joining())
+                        + overtaking(rows));
     }
 
     private static String overtaking(List<Row> rows) {
@@ -100,11 +108,12 @@ final class PoolSimulation {
         json.writeNumberField("waitSeconds", row.outcome().meanWaitSeconds());
         json.writeNumberField("addedWaitSeconds", row.addedWaitSeconds());
         json.writeNumberField("nodeStarts", row.outcome().starts());
+        json.writeNumberField("unusedNodeStarts", row.outcome().unusedStarts());
     }
 
     private static Table table(List<Row> rows) {
-        Table table =
-                new Table("POOL", "NODE-HOURS", "WASTE", "UNUSED PROCS", "MEAN WAIT", "ADDED WAIT", "NODE STARTS");
+        Table table = new Table(
+                "POOL", "NODE-HOURS", "WASTE", "UNUSED PROCS", "MEAN WAIT", "ADDED WAIT", "NODE STARTS", "RAN NO JOB");
         for (Row row : rows) {
             PoolOutcome outcome = row.outcome();
             table.row(
@@ -114,7 +123,10 @@ final class PoolSimulation {
                     String.format(Locale.ROOT, "%.1f%%", 100 * outcome.unusedProcessors()),
                     Math.round(outcome.meanWaitSeconds()) + " s",
                     Math.round(row.addedWaitSeconds()) + " s",
-                    outcome.starts());
+                    outcome.starts(),
+                    outcome.starts() == 0
+                            ? "-"
+                            : String.format(Locale.ROOT, "%.1f%%", 100.0 * outcome.unusedStarts() / outcome.starts()));
         }
         return table;
     }

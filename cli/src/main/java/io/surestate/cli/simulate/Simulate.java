@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
             "Workloads:",
             "  swf:FILE     a batch log in Standard Workload Format, plain or gzip",
             "  philly:FILE  GPU jobs as CSV: num_gpu, submit_time, duration (both in ms)",
+            "               or num_gpu, submission_time, duration (both in seconds)",
             "  gavel:FILE   GPU jobs in steps, tab-separated",
             "  openb:FILE   pods that arrive one by one and stay, on nodes of --cluster",
             "  nextflow:FILE  the trace file of a workflow, to size its tasks' memory",
@@ -143,7 +144,7 @@ public final class Simulate implements Callable<Integer> {
                         .checkNoneWith("--faults");
                 FaultSimulation.run(new Printer(context.out(), output.format()), faultTrace.get(), faults);
             } else if (demand.given()) {
-                demand.run(context, output.format(), workload, uses().note("--live", live.live(), List.of()));
+                demand.run(context, output.format(), workload, queue, uses().note("--live", live.live(), List.of()));
             } else if (live.live()) {
                 live();
             } else {

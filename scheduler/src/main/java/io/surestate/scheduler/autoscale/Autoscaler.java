@@ -13,7 +13,6 @@ import io.surestate.log.v1.ScalePool;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.pool.ScalePoolHandler;
 import io.surestate.statemachine.state.ClusterState;
@@ -87,7 +86,8 @@ public final class Autoscaler {
         PoolPower power = new PoolPower(state, pools, expected);
         GrowthPass pass = new GrowthPass(queue, pools, scheduler, expected, power);
         pass.unplaced().forEach(job -> wakeAt(pass.domainWait(job).endMillis()));
-        Set<String> needed = needed(queue, pools, pass, results, power);
+        wakeAt(pass.nextChangeMillis());
+        Set<String> needed = needed(queue, pass, results, power);
         Map<String, Integer> ahead = ForecastSizes.of(state, pools, forecast);
         List<PoolDemand> demands = new ArrayList<>();
         List<ScalePool> commands = new ArrayList<>();
@@ -137,11 +137,7 @@ public final class Autoscaler {
      * this order.
      */
     private Set<String> needed(
-            QueueSnapshot queue,
-            List<PoolView> pools,
-            GrowthPass pass,
-            Map<String, Set<String>> results,
-            PoolPower power) {
+            QueueSnapshot queue, GrowthPass pass, Map<String, Set<String>> results, PoolPower power) {
         ClusterState state = queue.state();
         Set<String> needed = new LinkedHashSet<>();
         pass.placed().values().forEach(needed::addAll);
@@ -158,7 +154,11 @@ public final class Autoscaler {
                                     .isPresent())
                     .forEach(wanted::add);
         });
-        pass.head().ifPresent(head -> wanted.addAll(dueSoon(queue, head, pools)));
+        pass.head().filter(head -> head.start().isPresent()).ifPresent(head -> {
+            ReservedNodes reserved = new ReservedNodes(queue, head, pass.bootMillis());
+            wakeAt(reserved.dueMillis());
+            wanted.addAll(reserved.wanted());
+        });
         for (String name : wanted) {
             Optional<NodeEntry> node = state.node(name);
             if (needed.contains(name) || node.isEmpty()) {
@@ -197,20 +197,6 @@ public final class Autoscaler {
                 .setNode(entry.node().getName())
                 .setFrom(PoolMembers.member(entry))
                 .setTo(to);
-    }
-
-    /**
-     * Returns the reserved nodes of a blocked job once they have to boot to be ready at its start. Otherwise the whole
-     * queue would wait for their boot.
-     */
-    private Set<String> dueSoon(QueueSnapshot queue, BackfillReservation head, List<PoolView> pools) {
-        long boot = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
-        if (head.start().isEmpty()) {
-            return Set.of();
-        }
-        long dueMillis = head.start().getAsLong() - queue.state().meta().getWallOffsetMillis() - boot;
-        wakeAt(dueMillis);
-        return dueMillis <= now ? head.reserved().nodes() : Set.of();
     }
 
     private void followIdle(ClusterState state, List<PoolView> pools) {

@@ -5,6 +5,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.NodePools;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -51,7 +52,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Places the queue, in its order and gang by gang, on what is free and then on nodes that are starting or off. A job
+ * Places the queue, in its order and gang by gang, on what is free, then on what comes free or has started within one boot,
+ * and then on nodes that are off. A job
  * that its quota or a reservation would hold back gets nothing. Single use.
  */
 final class GrowthPass {
@@ -72,6 +74,8 @@ final class GrowthPass {
     private final TenantUsage quota;
     private final ReservationCalendar calendar;
     private final long bootMillis;
+    private final ImminentEnds ends;
+    private final NextReservation nextReservation;
     private final FewestDomains fewestDomains = new FewestDomains();
     private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<Request, Optional<DomainAccount.Shortage>> failed = new LinkedHashMap<>();
@@ -79,6 +83,8 @@ final class GrowthPass {
     /** Holds the nodes that are off and have not been assigned to a job. */
     private final Set<String> untouched = new LinkedHashSet<>();
 
+    /** Holds those of them that the {@link NextReservation} is expected to take. */
+    private final Set<String> withheld = new TreeSet<>();
     /** Caches each scope without the {@link #untouched} nodes, until those change. */
     private final Map<NodeScope, NodeScope> withoutUntouched = new LinkedHashMap<>();
 
@@ -112,6 +118,8 @@ final class GrowthPass {
                 .with(queue.preallocated());
         this.bootMillis = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
         this.head = queue.head();
+        this.ends = new ImminentEnds(queue, pools);
+        this.nextReservation = new NextReservation(state);
         if (queue.selected().isEmpty()) {
             power.placed(power.domains()::available);
             return;
@@ -130,6 +138,16 @@ final class GrowthPass {
     /** Returns the backfill reservation, unless its job fits. */
     Optional<BackfillReservation> head() {
         return head;
+    }
+
+    /** Returns the longest boot time of the pools. */
+    long bootMillis() {
+        return bootMillis;
+    }
+
+    /** Returns when the end of a running job next comes within one boot, or is overdue. */
+    long nextChangeMillis() {
+        return ends.nextChangeMillis();
     }
 
     /** Returns the jobs that lack nodes and not quota. */
@@ -167,7 +185,10 @@ final class GrowthPass {
         List<NodeOffer> offers = new ArrayList<>();
         for (NodeEntry entry : state.nodes()) {
             Integer rank = ranks.get(entry.node().getName());
-            if (entry.schedulable()) {
+            List<Allocation> staying = ends.staying(entry);
+            if (entry.schedulable() && staying.size() < entry.allocations().size()) {
+                offers.add(PlacementViews.offerBeside(entry, staying));
+            } else if (entry.schedulable()) {
                 // A node that has just booted keeps its job while its drivers load, or else the next one would start.
                 NodeEntry settled = PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_ON
                                 && entry.allocations().isEmpty()
@@ -216,6 +237,22 @@ final class GrowthPass {
         if (!choices.isEmpty()) {
             unplaced.add(choices.get(0));
             lackingNodes.add(choices.get(0));
+            withholdFor(choices.get(0), excluded);
+        }
+    }
+
+    private void withholdFor(Job blocked, Set<String> excluded) {
+        if (head.isPresent() || queue.head().isEmpty() || untouched.isEmpty()) {
+            return;
+        }
+        Set<String> pools =
+                nextReservation.poolsOf(() -> gang(blocked), scope(blocked, restrictions(blocked, excluded)));
+        if (!pools.isEmpty()) {
+            untouched.stream()
+                    .filter(node -> pools.contains(
+                            state.node(node).orElseThrow().node().getSpec().getPool()))
+                    .forEach(withheld::add);
+            scopes.clear();
         }
     }
 
@@ -271,9 +308,10 @@ final class GrowthPass {
         return scopes.computeIfAbsent(
                 restrictions,
                 same -> NodeScope.of(NodeFilters.ofJob(
-                        same.closed(),
-                        same.excluded(),
-                        head.filter(other -> same.backfill()).map(other -> other.filterFor(job)))));
+                                same.closed(),
+                                same.excluded(),
+                                head.filter(other -> same.backfill()).map(other -> other.filterFor(job))))
+                        .filter(node -> !withheld.contains(node)));
     }
 
     DomainWait domainWait(Job job) {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Offers one node as it will be after some of its allocations have ended. Not thread-safe. */
 final class FutureNode {
+    private static final int DORMANT_PENALTY = 1;
+    private static final int OTHER_PENALTY = 2;
+
     private final NodeEntry entry;
     private final List<Allocation> planned;
     private final boolean freeFirst;
@@ -44,6 +47,14 @@ final class FutureNode {
     /** Returns the offer before any allocation has ended. */
     NodeOffer unchanged() {
         return unchanged;
+    }
+
+    /**
+     * Returns the offer for a start that waits for ends on other nodes. A node that is not on then ranks between free and busy
+     * ones. If it came last, a reservation would move onto each node that a pool boots for a job beside it.
+     */
+    NodeOffer later() {
+        return schedulable ? unchanged : PlacementViews.offerOnceBooted(entry, DORMANT_PENALTY);
     }
 
     /** Returns what is free before any allocation has ended. */
@@ -80,7 +91,7 @@ final class FutureNode {
                     List<Allocation> staying = staying(ended);
                     boolean freeAlready = staying.size() == entry.allocations().size() + planned.size();
                     return PlacementViews.row(entry, ended.isEmpty() ? freeAmounts() : entry.usableBeside(staying))
-                            .penalty(freeAlready == freeFirst ? 0 : 1)
+                            .penalty(freeAlready == freeFirst ? 0 : OTHER_PENALTY)
                             .build();
                 });
     }

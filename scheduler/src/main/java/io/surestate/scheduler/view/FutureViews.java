@@ -121,7 +121,7 @@ public final class FutureViews {
         ended.forEach(allocation -> byNode.computeIfAbsent(allocation.getNode(), node -> new TreeSet<>())
                 .add(allocation.getId()));
         List<NodeOffer> offers = new ArrayList<>(nodes.size());
-        nodes.forEach(node -> offers.add(node.unchanged()));
+        nodes.forEach(node -> offers.add(ended.isEmpty() ? node.unchanged() : node.later()));
         byNode.forEach((node, ids) -> Optional.ofNullable(positions.get(node))
                 .ifPresent(at -> offers.set(at, nodes.get(at).after(ids))));
         return new PlacementView(

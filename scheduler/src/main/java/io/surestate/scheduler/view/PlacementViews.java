@@ -35,6 +35,8 @@ import java.util.stream.Stream;
 /** Builds the scheduler's view from the cluster state. */
 public final class PlacementViews {
 
+    private static final int DORMANT_PENALTY = 2 * NodeRow.LAST_RESORT + 1;
+
     private PlacementViews() {}
 
     private static ClusterConsumables consumables(ClusterState state, Amounts free) {
@@ -267,12 +269,25 @@ public final class PlacementViews {
      * ranks.
      */
     public static NodeOffer dormantOffer(NodeEntry entry, int rank) {
+        return offerOnceBooted(entry, DORMANT_PENALTY + rank);
+    }
+
+    static NodeOffer offerOnceBooted(NodeEntry entry, int penalty) {
         return new NodeOffer(
                 entry.node().getName(),
-                List.of(entry.node(), rank),
+                List.of(entry.node(), penalty),
                 entry.node().getSpec().getDomainsList(),
-                () -> row(entry, entry.usableBeside(List.of()))
-                        .penalty(2 * NodeRow.LAST_RESORT + 1 + rank)
+                () -> row(entry, entry.usableBeside(List.of())).penalty(penalty).build());
+    }
+
+    /** Returns the offer of a node on which only these allocations remain. It is chosen like a node that is starting. */
+    public static NodeOffer offerBeside(NodeEntry entry, List<Allocation> staying) {
+        return new NodeOffer(
+                entry.node().getName(),
+                List.of(entry, staying),
+                entry.node().getSpec().getDomainsList(),
+                () -> row(entry, entry.usableBeside(staying))
+                        .penalty(DORMANT_PENALTY)
                         .build());
     }
 

@@ -14,11 +14,12 @@ import java.util.Optional;
 
 /**
  * GPU job arrivals as comma-separated values under a heading with {@code num_gpu}, {@code submit_time} and {@code duration} among its columns,
- * times in milliseconds. Stateless.
+ * times in milliseconds. With {@code submission_time} instead, as in Microsoft's ElasticFlow traces, times are seconds. Stateless.
  */
 public final class PhillyTrace {
     private static final String GPUS = "num_gpu";
     private static final String SUBMIT = "submit_time";
+    private static final String SUBMIT_SECONDS = "submission_time";
     private static final String DURATION = "duration";
     private static final long SECOND_MILLIS = 1_000;
 
@@ -33,9 +34,9 @@ public final class PhillyTrace {
     public static Workload read(Path file, int gpus, TraceBounds bounds) throws IOException {
         JobLog.Builder jobs = new JobLog.Builder();
         long dropped = 0;
-        try (TraceTable table = TraceTable.open(file, bounds, GPUS, SUBMIT, DURATION)) {
+        try (TraceTable table = TraceTable.open(file, bounds, GPUS, SUBMIT + "|" + SUBMIT_SECONDS, DURATION)) {
             for (Optional<TraceRow> row = table.next(); row.isPresent(); row = table.next()) {
-                dropped += add(row.get(), gpus, jobs) ? 0 : 1;
+                dropped += add(row.get(), table.has(SUBMIT), gpus, jobs) ? 0 : 1;
             }
         }
         return Workload.of(
@@ -43,10 +44,12 @@ public final class PhillyTrace {
     }
 
     /** Returns whether it can be replayed. */
-    private static boolean add(TraceRow row, int gpus, JobLog.Builder jobs) {
+    private static boolean add(TraceRow row, boolean inMillis, int gpus, JobLog.Builder jobs) {
         long wide = row.whole(GPUS);
-        long submitMillis = row.whole(SUBMIT);
-        long millis = row.whole(DURATION);
+        long submitMillis = inMillis
+                ? row.whole(SUBMIT)
+                : SECOND_MILLIS * row.whole(SUBMIT_SECONDS, Long.MAX_VALUE / SECOND_MILLIS);
+        long millis = inMillis ? row.whole(DURATION) : SECOND_MILLIS * row.whole(DURATION, Integer.MAX_VALUE);
         if (wide == 0 || wide > gpus || millis == 0) {
             return false;
         }

@@ -27,6 +27,11 @@ public record GangForm(String pack, boolean required) {
         return Math.min(JobLimits.TASKS_PER_GROUP_MAX, cluster.total());
     }
 
+    /** Returns a job of this many GPUs that asks for no domain. */
+    public static Job.Builder onGpus(int gpus) {
+        return new GangForm("", false).job("", DeviceKind.DEVICE_KIND_GPU, gpus, 0).toBuilder();
+    }
+
     Job job(String name, DeviceKind kind, int accelerators, int mostFree) {
         Topology topology = Topology.newBuilder()
                 .setPack(pack)

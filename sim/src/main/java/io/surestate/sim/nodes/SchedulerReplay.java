@@ -1,6 +1,5 @@
 package io.surestate.sim.nodes;
 
-import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.virtual.VirtualCluster;
@@ -57,13 +56,9 @@ public final class SchedulerReplay implements ReplayHooks {
 
     /** Sets up a replay on this many GPUs, in nodes of one size. */
     public static SchedulerReplay onGpus(JobLog log, int total, int perNode) {
-        GangForm form = new GangForm("", false);
+
         return new SchedulerReplay(
-                log,
-                PlainNodes.cluster(total, perNode, true),
-                total,
-                size -> form.job("", DeviceKind.DEVICE_KIND_GPU, size, 0).toBuilder(),
-                Optional.empty());
+                log, PlainNodes.cluster(total, perNode, true), total, GangForm::onGpus, Optional.empty());
     }
 
     /** Sets up a replay on described nodes, which must be new and empty. */

@@ -5,7 +5,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTemplate;
-import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PoolChange;
@@ -21,16 +20,21 @@ import io.surestate.sim.batch.LogJobs;
 import io.surestate.sim.batch.Workload;
 import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.sim.driver.ReplayHooks;
+import io.surestate.sim.external.PlainNodes;
+import io.surestate.sim.nodes.GangForm;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Replays a log on the servers' scheduler, autoscaler and state machine. Each processor of a job is a task, and nodes
+ * Replays a log on the servers' scheduler, autoscaler and state machine. Each processor or GPU of a job is a task, and nodes
  * are switched whole. The scheduler runs whenever a job or a node comes or goes, and at least every hour. Single use.
  */
 public final class PoolReplay implements ReplayHooks {
@@ -47,27 +51,34 @@ public final class PoolReplay implements ReplayHooks {
     private final JobLog log;
     private final int nodeProcessors;
     private final NodeSpec node;
+    private final IntFunction<Job.Builder> form;
+    /** Holds the nodes that have run no job since their last start. */
+    private final Set<String> unused = new HashSet<>();
+
     private final Optional<PoolSetting> setting;
     private final Progress progress;
     private long nextDecision = Long.MAX_VALUE;
     private long starts;
+    private long usedStarts;
     private double poweredMillis;
     private double emptyMillis;
     private double heldProcessorMillis;
     private double waitedMillis;
 
-    /** @param setting empty = all nodes are always on */
-    public PoolReplay(Workload workload, int nodeProcessors, Optional<PoolSetting> setting, Progress progress) {
+    /**
+     * Prepares a replay.
+     *
+     * @param gpus whether the processors of the log are GPUs
+     * @param setting empty = all nodes are always on
+     */
+    public PoolReplay(
+            Workload workload, int nodeProcessors, boolean gpus, Optional<PoolSetting> setting, Progress progress) {
         this.log = workload.log();
         this.nodeProcessors = nodeProcessors;
         this.setting = setting;
         this.progress = progress;
-        this.node = NodeSpec.newBuilder()
-                .setMemoryBytes(1L << 30)
-                .addNuma(NumaNode.newBuilder()
-                        .addAllCoreIds(
-                                IntStream.range(0, nodeProcessors).boxed().toList()))
-                .build();
+        this.node = PlainNodes.spec(nodeProcessors, 1L << 30, gpus ? nodeProcessors : 0, "");
+        this.form = gpus ? GangForm::onGpus : LogJobs::onCores;
         int nodes = nodes(workload, nodeProcessors);
         cluster.advance(arrival(0));
         setting.ifPresentOrElse(
@@ -89,7 +100,10 @@ public final class PoolReplay implements ReplayHooks {
                 .setWarmReserve(pool.warmReserve())
                 .setIdleTimeMillis(pool.idleTime().toMillis())
                 .setBootTimeoutMillis(PoolLimits.TIME_MILLIS_MAX)
-                .setTemplate(NodeTemplate.newBuilder().setCores(nodeProcessors).setMemoryBytes(node.getMemoryBytes()))
+                .setTemplate(NodeTemplate.newBuilder()
+                        .setCores(nodeProcessors)
+                        .setGpus(node.getDevicesCount())
+                        .setMemoryBytes(node.getMemoryBytes()))
                 .build());
         cluster.apply(Envelope.newBuilder()
                 .setPutResources(PutResources.newBuilder().addResources(ResourceKinds.POOL.wrap(admitted))));
@@ -106,7 +120,8 @@ public final class PoolReplay implements ReplayHooks {
                 emptyMillis / poweredMillis,
                 1 - heldProcessorMillis / (poweredMillis * nodeProcessors),
                 waitedMillis / SECOND / log.size(),
-                starts);
+                starts,
+                starts - usedStarts);
     }
 
     /** Timestamps of 0 mean "never". */
@@ -135,11 +150,11 @@ public final class PoolReplay implements ReplayHooks {
     }
 
     private void submit(int index) {
-        Job job =
-                LogJobs.complete(LogJobs.onCores(log.processors(index)), index, log.user(index), log.requested(index));
+        Job job = LogJobs.complete(form.apply(log.processors(index)), index, log.user(index), log.requested(index));
         driver.submit(job, gang -> {
             waitedMillis += cluster.timeMillis() - arrival(index);
             heldProcessorMillis += (double) log.run(index) * SECOND * log.processors(index);
+            gang.getPlacementsList().forEach(task -> usedStarts += unused.remove(task.getNode()) ? 1 : 0);
             progress.done(1);
             return log.run(index) * SECOND;
         });
@@ -152,6 +167,7 @@ public final class PoolReplay implements ReplayHooks {
             for (PoolChange change : command.getChangesList()) {
                 if (change.getTo() == PoolPhase.POOL_PHASE_STARTING) {
                     starts++;
+                    unused.add(change.getNode());
                     driver.at(
                             cluster.timeMillis() + pool.boot().toMillis(),
                             () -> cluster.register(change.getNode(), node));

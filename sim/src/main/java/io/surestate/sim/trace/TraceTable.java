@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public final class TraceTable implements AutoCloseable {
     /**
      * Opens a file and reads its heading.
      *
-     * @param required columns; others may be there too
+     * @param required columns, whose alternative names follow after {@code |}; others may be there too
      * @throws IOException the file cannot be read
      * @throws TraceException a column is missing
      */
@@ -70,7 +71,9 @@ public final class TraceTable implements AutoCloseable {
                     .map(name -> name.strip().toLowerCase(Locale.ROOT).replace(' ', '_'))
                     .toList();
             List<String> missing = required.stream()
-                    .filter(column -> !columns.contains(column))
+                    .map(column -> List.of(column.split("[|]", -1)))
+                    .filter(names -> Collections.disjoint(names, columns))
+                    .map(names -> names.get(0))
                     .toList();
             if (missing.isEmpty()) {
                 return new TraceTable(lines, columns, separator);
