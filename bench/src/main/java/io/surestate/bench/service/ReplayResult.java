@@ -5,7 +5,7 @@ import java.util.IntSummaryStatistics;
 /**
  * One replay, from the first arrival to the last. The waits include those of requests that start later.
  *
- * @param meanReplicas the places that training does not have
+ * @param meanReplicas those that hold GPUs
  * @param trainingGpuHours without the time for which it is paused after a resize
  * @param resizes steps in which the size of training changed
  * @param shortShare of the time, in which a request waits for a slot
@@ -21,7 +21,7 @@ record ReplayResult(
 
     static ReplayResult of(RequestTrace trace, Split split, Assumptions assumed) {
         RequestQueue queue = new RequestQueue(trace, assumed);
-        IntSummaryStatistics training = new IntSummaryStatistics();
+        IntSummaryStatistics replicas = new IntSummaryStatistics();
         Split.Shares shares = split.step(0);
         int mostReady = 0;
         int resizes = 0;
@@ -30,7 +30,7 @@ record ReplayResult(
         long now = 0;
         for (; now < trace.lastMillis() + RequestQueue.STEP_MILLIS; now += RequestQueue.STEP_MILLIS) {
             queue.step(now, shares.ready());
-            training.accept(shares.training());
+            replicas.accept(shares.replicas());
             working += now >= resumeMillis ? shares.training() : 0;
             mostReady = Math.max(mostReady, shares.ready());
             Split.Shares next = split.step(queue.load());
@@ -45,7 +45,7 @@ record ReplayResult(
             queue.step(now, split.step(queue.load()).ready());
         }
         return new ReplayResult(
-                assumed.places() - training.getAverage(),
+                replicas.getAverage(),
                 mostReady,
                 working * assumed.gpus * RequestQueue.STEP_MILLIS / 3_600_000.0,
                 resizes,

@@ -26,6 +26,7 @@ import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.sim.driver.ReplayHooks;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.query.ReadyReplicas;
+import io.surestate.statemachine.state.value.Shares;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class ScaledSplit implements Split, ServiceSignals {
     private final Assumptions assumed;
     private final String training;
     private OptionalDouble gauge = OptionalDouble.empty();
-    private Shares shares = new Shares(0, 0);
+    private Shares shares = new Shares(0, 0, 0);
     private long sinceMillis;
 
     /** Begins with this many ready replicas. */
@@ -62,7 +63,9 @@ final class ScaledSplit implements Split, ServiceSignals {
                 .setTenant(Tenant.newBuilder().setName(TENANT).setWeight(1).setPreemptLowerPriority(true)));
         apply(replicas);
         Job.Builder job = Job.newBuilder().setName("train");
-        job.getSpecBuilder().addGroups(group().setCount(assumed.places()).setMinCount(1));
+        job.getSpecBuilder()
+                .setResizeTimeMillis(1_000L * assumed.resizeSeconds)
+                .addGroups(group().setCount(assumed.places()).setMinCount(1));
         training = cluster.submit(JobAdmission.admit(job.build(), TENANT, "trainer"))
                 .getUid();
         long deadline = 1_000L * assumed.loadSeconds + ServiceLimits.STARTUP_TIMEOUT_MILLIS_DEFAULT;
@@ -137,9 +140,10 @@ final class ScaledSplit implements Split, ServiceSignals {
         driver.pass();
         cluster.start(training);
         service().getStatus().getReplicasList().forEach(replica -> run(replica, now));
-        return new Shares(ready().size(), (int) cluster.state().job(training).orElseThrow().tasks().stream()
-                .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
-                .count());
+        return new Shares(
+                ready().size(), readyMillis.size(), (int) cluster.state().job(training).orElseThrow().tasks().stream()
+                        .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
+                        .count());
     }
 
     private void commit(ServiceStep step) {

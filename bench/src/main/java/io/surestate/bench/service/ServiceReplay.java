@@ -101,6 +101,8 @@ public final class ServiceReplay implements Callable<Integer> {
         print("fixed, for the busiest minute", fixed(trace, demand.busiestMinute() / assumed.target), peak);
         print("scaled", scaled, peak);
         print("fixed, at the mean of scaled", fixed(trace, Math.floor(scaled.meanReplicas())), peak);
+        double freed = (peak.meanReplicas() - scaled.meanReplicas()) * assumed.gpus * trace.lastMillis() / 3_600_000;
+        out.printf(Locale.ROOT, "  scaling frees %.1f GPU hours of those for the peak%n", freed);
     }
 
     private int replicas(double needed) {

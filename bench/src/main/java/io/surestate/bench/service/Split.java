@@ -10,11 +10,12 @@ interface Split {
      * The division during one step.
      *
      * @param ready replicas
+     * @param replicas that hold GPUs, also while they load or stop
      * @param training tasks
      */
-    record Shares(int ready, int training) {}
+    record Shares(int ready, int replicas, int training) {}
 
     static Split fixed(int replicas, Assumptions assumed) {
-        return load -> new Shares(replicas, assumed.places() - replicas);
+        return load -> new Shares(replicas, replicas, assumed.places() - replicas);
     }
 }

@@ -65,7 +65,7 @@ class ServiceReplayTest {
                 .as("the load time and a probe period")
                 .isBetween(20.0, 25.0);
         assertThat(result.trainingGpuHours()).isStrictlyBetween(4 * 0.1, 10 * 0.1);
-        assertThat(split.step(0)).isEqualTo(new Split.Shares(1, 3));
+        assertThat(split.step(0)).isEqualTo(new Split.Shares(1, 1, 3));
     }
 
     @Test
@@ -76,7 +76,7 @@ class ServiceReplayTest {
 
         ReplayResult result = ReplayResult.of(
                 trace,
-                load -> steps.getAndIncrement() < 600 ? new Split.Shares(3, 1) : new Split.Shares(1, 3),
+                load -> steps.getAndIncrement() < 600 ? new Split.Shares(3, 3, 1) : new Split.Shares(1, 1, 3),
                 assumed);
 
         assertThat(result.trainingGpuHours()).isCloseTo((4 * 120 + 12 * 180) / 3_600.0, within(0.002));

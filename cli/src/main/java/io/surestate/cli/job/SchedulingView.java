@@ -36,6 +36,7 @@ final class SchedulingView {
                 .pair("Run time:", runTime(job, ages))
                 .pair("Domain wait:", spec.hasDomainWaitMillis() ? Ages.length(spec.getDomainWaitMillis()) : "")
                 .pair("Max domains:", spec.getMaxDomains() == 0 ? "" : Integer.toString(spec.getMaxDomains()))
+                .pair("Resize time:", spec.hasResizeTimeMillis() ? Ages.length(spec.getResizeTimeMillis()) : "")
                 .pair("Not before:", moment(spec.getNotBeforeMillis()))
                 .pair("Deadline:", moment(spec.getDeadlineMillis()))
                 .pair(

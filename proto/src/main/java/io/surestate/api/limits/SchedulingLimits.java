@@ -22,6 +22,12 @@ public interface SchedulingLimits {
     /** A job that states only {@code maxDomains} waits this long, which is Slurm's default for {@code max_switch_wait}. */
     long DOMAIN_WAIT_MILLIS_DEFAULT = 300_000;
 
+    /** An elastic gang is assumed to pause for this long when its size changes. */
+    long RESIZE_TIME_MILLIS_DEFAULT = 60_000;
+
+    /** A job's {@code resizeTime} is at most this. */
+    long RESIZE_TIME_MILLIS_MAX = 86_400_000;
+
     /** A job's {@code maxDomains} is at most this. */
     int DOMAINS_PER_JOB_MAX = 10_000;
 

@@ -69,10 +69,7 @@ import java.util.random.RandomGenerator;
  * <p>Times are cluster time. This class is not thread-safe, except for {@link #predict} and the methods that say so.
  */
 public final class ClusterQueue {
-    /**
-     * While jobs keep starting, preemption gets a turn this often. After an attempt without success, it also waits this
-     * long.
-     */
+    /** While jobs keep starting, preemption gets a turn this often. It also waits so long after a failed attempt. */
     private static final long PREEMPTION_INTERVAL_MILLIS = 500;
 
     /** A start frees nothing, but outdates the reasons of waiting jobs. They are computed again this much later. */
@@ -250,6 +247,7 @@ public final class ClusterQueue {
 
     private void finished(Job job) {
         backoff.forget(job.getUid());
+        growth.delays().forget(job.getUid());
         waits.clearConflict(job.getUid());
         if (learns) {
             JobFacts.runTime(job)
@@ -388,6 +386,7 @@ public final class ClusterQueue {
         gangs = gangs.isEmpty()
                 ? dequeue(preemptor.preempt(calendar, head).stream().toList())
                 : gangs;
+        growth.delays().preempting(tracker.state(), gangs, now);
         preemptionDue = !gangs.isEmpty() || preemptor.isUnfinished();
         nextPreemptionAt = gangs.isEmpty() ? now + PREEMPTION_INTERVAL_MILLIS : now;
         return gangs;

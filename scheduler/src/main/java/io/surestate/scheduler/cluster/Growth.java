@@ -46,10 +46,13 @@ final class Growth {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler;
     private final PlanBackoff backoff;
+    private final GrowthDelays delays = new GrowthDelays();
     /** Holds the last gang of the previous turn. If it is empty, the next turn begins with the first gang. */
     private Optional<PendingJob> cursor = Optional.empty();
 
     private long wakeAt = Long.MAX_VALUE;
+    /** Holds the timestamp at which the first delay ends, of all turns since the first gang had one. */
+    private long delayedUntil = Long.MAX_VALUE;
 
     Growth(UsageTracker tracker, DefaultScheduler scheduler, PlanBackoff backoff) {
         this.tracker = tracker;
@@ -59,7 +62,11 @@ final class Growth {
 
     /** Returns the timestamp at which to call {@link #grow} again even if nothing changes. */
     long wakeAt() {
-        return wakeAt;
+        return Math.min(wakeAt, delayedUntil);
+    }
+
+    GrowthDelays delays() {
+        return delays;
     }
 
     List<GangPlacement> grow(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
@@ -85,19 +92,30 @@ final class Growth {
                     expires == 0 ? QueuedJob.UNLIMITED : expires + state.meta().getWallOffsetMillis() - calendar.now();
             NodeScope scope = scope(entry, left, calendar, head);
             QuotaAccounts accounts = tracker.rules().accounts(job);
-            new QuotaPlacer(scheduler, tracker)
+            Optional<GangPlacement> possible = new QuotaPlacer(scheduler, tracker)
                     .place(
                             gang(job, joined(state, entry)),
                             accounts,
                             usage,
                             withinDomainWait(entry, scope, calendar.now()))
-                    .placement()
-                    .ifPresent(placement -> {
-                        usage.add(accounts, tracker.held(placement), 1, 0);
-                        grown.add(placement);
-                    });
+                    .placement();
+            // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
+            possible.ifPresent(placement -> usage.add(accounts, tracker.held(placement), 1, 0));
+            ifWorthwhile(entry, possible, calendar.now()).ifPresent(grown::add);
         }
         return grown.isEmpty() ? moveBroken(gangs, calendar, head, signals) : grown;
+    }
+
+    private Optional<GangPlacement> ifWorthwhile(JobEntry entry, Optional<GangPlacement> possible, long timestamp) {
+        long offset = tracker.state().meta().getWallOffsetMillis();
+        long now = timestamp - offset;
+        long due = delays.dueMillis(entry, possible, now);
+        if (due > now) {
+            delayedUntil = due == Long.MAX_VALUE ? delayedUntil : Math.min(delayedUntil, due + offset);
+            return Optional.empty();
+        }
+        possible.ifPresent(placement -> delays.grown(entry, placement, now));
+        return possible;
     }
 
     /** Moves at most one gang, since each needs a view without its own tasks. Its time limit begins anew. */
@@ -156,6 +174,7 @@ final class Growth {
     private List<JobEntry> next(long now) {
         ClusterState state = tracker.state();
         wakeAt = Long.MAX_VALUE;
+        delayedUntil = cursor.isEmpty() || state.growing().isEmpty() ? Long.MAX_VALUE : delayedUntil;
         if (state.growing().isEmpty()) {
             cursor = Optional.empty();
             return List.of();

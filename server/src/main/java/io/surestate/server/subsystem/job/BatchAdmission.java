@@ -56,6 +56,8 @@ final class BatchAdmission {
                     JobLimits.STOP_GRACE_MILLIS_MAX);
         }
         Problems.require(DomainWaits.problem(spec.getDomainWaitMillis()));
+        Problems.require(Ranges.durationProblem(
+                "resizeTime", spec.getResizeTimeMillis(), 0, SchedulingLimits.RESIZE_TIME_MILLIS_MAX));
         if (spec.getMaxDomains() != 0) {
             Problems.range("maxDomains", spec.getMaxDomains(), 1, SchedulingLimits.DOMAINS_PER_JOB_MAX);
         }

@@ -465,4 +465,15 @@ class JobAdmissionTest {
         }
         expectRefused(spec(spec -> spec.setMaxDomains(-1)), ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "maxDomains");
     }
+
+    @Test
+    void boundsTheResizeTime() {
+        admit(spec(spec -> spec.setResizeTimeMillis(0)));
+        for (long millis : List.of(-1L, SchedulingLimits.RESIZE_TIME_MILLIS_MAX + 1)) {
+            expectRefused(
+                    spec(spec -> spec.setResizeTimeMillis(millis)),
+                    ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                    "resizeTime");
+        }
+    }
 }

@@ -1,0 +1,141 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.v1.Eviction;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Delays the growth of gangs that would lose more by restarts than they gain. A gang grows at once until a preemption has
+ * followed a growth before that had paid off. From then on, resources are expected to stay free for as long again as they
+ * have been, and the gang grows once that pays for the restart now and the one at the next preemption.
+ *
+ * <p>This is soft state, so under a new leader each gang grows at once again. Times are cluster time. Not thread-safe.
+ */
+final class GrowthDelays {
+    private static final int RESTARTS = 2;
+
+    private final Map<String, History> byJob = new TreeMap<>();
+
+    /** Holds what has happened to a gang since it last grew. */
+    private static final class History {
+        /** Maps each size to the time since which the gang could have had it. Larger sizes have later times. */
+        final TreeMap<Integer, Long> possibleSince = new TreeMap<>();
+
+        int size;
+        int target;
+        long allocatedMillis;
+        long paidOffMillis;
+        /** Tells whether a preemption explains why the gang has less than {@link #size}. */
+        boolean preempted;
+
+        boolean delayed;
+    }
+
+    /** Takes a plan's evictions, before it is committed. */
+    void preempting(ClusterState state, List<GangPlacement> gangs, long now) {
+        if (state.meta().getFeatureLevel() < FeatureLevels.GROWTH_DELAYS) {
+            return;
+        }
+        gangs.stream()
+                .flatMap(gang -> gang.getEvictionsList().stream())
+                .map(Eviction::getAllocation)
+                .flatMap(victim -> state.allocation(victim.getNode(), victim.getId()).stream())
+                .flatMap(victim -> Stream.ofNullable(byJob.get(victim.getTask().getJobUid())))
+                .forEach(history -> {
+                    history.preempted = true;
+                    history.delayed |= now < history.paidOffMillis;
+                });
+    }
+
+    /** Records what a gang could add now, and returns from when it should, or {@link Long#MAX_VALUE}. */
+    long dueMillis(JobEntry entry, Optional<GangPlacement> possible, long now) {
+        Job job = entry.job();
+        int size = size(entry);
+        int gain = possible.map(placement -> gain(entry, placement)).orElse(0);
+        History history = byJob.get(job.getUid());
+        if (history == null || isOutdated(history, job, size)) {
+            forget(job.getUid());
+            return now;
+        }
+        history.size = size;
+        history.preempted = false;
+        NavigableMap<Integer, Long> atLeast = history.possibleSince.tailMap(size + gain, true);
+        long since = atLeast.values().stream().findFirst().orElse(now);
+        atLeast.clear();
+        history.possibleSince.put(size + gain, since);
+        if (!history.delayed || gain == 0) {
+            return now;
+        }
+        long due = history.possibleSince.tailMap(size, false).entrySet().stream()
+                .mapToLong(larger -> larger.getValue() + RESTARTS * paybackMillis(job, size, larger.getKey() - size))
+                .min()
+                .orElseThrow();
+        long expires = job.getStatus().getExpiresMillis();
+        return expires != 0 && Math.max(now, due) + paybackMillis(job, size, gain) > expires ? Long.MAX_VALUE : due;
+    }
+
+    /** Nothing delays a resize that a user asks for, a new attempt, or the replacement of a lost task. */
+    private static boolean isOutdated(History history, Job job, int size) {
+        return history.target != target(job)
+                || history.allocatedMillis != job.getStatus().getAllocatedMillis()
+                || (size < history.size && !history.preempted)
+                || job.getStatus().getSliceWaitUntilMillis() != 0;
+    }
+
+    void grown(JobEntry entry, GangPlacement placement, long now) {
+        Job job = entry.job();
+        int gain = gain(entry, placement);
+        if (gain > 0) {
+            History history = byJob.computeIfAbsent(job.getUid(), first -> new History());
+            history.possibleSince.clear();
+            history.size = size(entry) + gain;
+            history.target = target(job);
+            history.allocatedMillis = job.getStatus().getAllocatedMillis();
+            history.paidOffMillis = now + RESTARTS * paybackMillis(job, size(entry), gain);
+        }
+    }
+
+    void forget(String uid) {
+        byJob.remove(uid);
+    }
+
+    /** Returns how long the further tasks take to make up for one pause of the others. */
+    private static long paybackMillis(Job job, int size, int gain) {
+        JobSpec spec = job.getSpec();
+        return (spec.hasResizeTimeMillis() ? spec.getResizeTimeMillis() : SchedulingLimits.RESIZE_TIME_MILLIS_DEFAULT)
+                * size
+                / gain;
+    }
+
+    private static int size(JobEntry entry) {
+        return entry.tasks().size()
+                - entry.count(TaskState.TASK_STATE_PENDING)
+                - entry.count(TaskState.TASK_STATE_STOPPING);
+    }
+
+    /** A spare joins without a restart, and so does not count. */
+    private static int gain(JobEntry entry, GangPlacement placement) {
+        return (int) placement.getPlacementsList().stream()
+                .filter(task -> !GroupSize.isSpare(entry.group(task.getGroup()).orElseThrow(), task.getIndex()))
+                .count();
+    }
+
+    private static int target(Job job) {
+        return job.getSpec().getGroupsList().stream()
+                .mapToInt(GroupSize::target)
+                .sum();
+    }
+}
