@@ -19,9 +19,8 @@ my $INPUT_BYTES_MAX = 2 << 20;
 my ($launcher, $jar, $place, @arguments) = @ARGV;
 my $is_step = $place eq 'step';
 
-# The launcher set this to keep Perl from warning of a locale that is not installed.
-my $badlang = delete $ENV{SURESTATE_CALLER_BADLANG};
-if (defined $badlang) { $ENV{PERL_BADLANG} = $badlang } elsif (!$is_step) { delete $ENV{PERL_BADLANG} }
+# The launcher set this to keep Perl from loading the locale, which takes time and may not be installed.
+delete $ENV{PERL_SKIP_LOCALE_INIT} if $ENV{PERL_SKIP_LOCALE_INIT} eq 'ssctl';
 
 # This holds the input that short commands have read, which one that starts over gets again.
 my ($input, $input_ended) = ('');
