@@ -1,5 +1,6 @@
 package io.surestate.cli.simulate;
 
+import io.surestate.api.NodePools;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource;
@@ -23,6 +24,7 @@ import io.surestate.command.output.Ages;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.sim.site.CapacityTrace;
 import io.surestate.sim.site.LedgerTrace;
+import io.surestate.sim.site.RecordedRequests;
 import io.surestate.sim.site.Recording;
 import io.surestate.sim.site.Site;
 import io.surestate.sim.trace.TraceBounds;
@@ -70,7 +72,8 @@ final class ClusterPast {
         }
         List<Node> nodes = NodeLists.all(session).stream()
                 .map(NodeLists.Entry::node)
-                .filter(node -> node.getStatus().getState() != NodeState.NODE_STATE_PLANNED)
+                .filter(node -> node.getStatus().getState() != NodeState.NODE_STATE_PLANNED
+                        || (node.getStatus().hasPoolMember() && NodePools.hasHardware(node.getSpec())))
                 .toList();
         List<ConfigResource> rules = session.call(
                         ConfigurationGrpc.getListResourcesMethod(),
@@ -129,6 +132,7 @@ final class ClusterPast {
         return ListJobsRequest.newBuilder()
                 .setRead(STALE)
                 .setSummary(true)
+                .addAllVariables(RecordedRequests.MEMORY_VARIABLES)
                 .setIncludeFinished(true)
                 .setFilter(filter)
                 .build();

@@ -107,10 +107,13 @@ public final class Diff extends ClusterCommand {
                 proposed = withNodes(proposed, change);
             }
             Recording recording = history.isEmpty() ? past.jobs() : past.jobsIn(Path.of(history));
+            List<String> caveats = new ArrayList<>(past.caveats());
+            diffs.forEach(diff -> Site.notReplayed(diff)
+                    .ifPresent(part -> caveats.add("the change of " + part + " is not replayed")));
             try (ProgressLine progress =
                     ProgressLine.on(context, Rehearsal.steps(recording, present, proposed), "jobs")) {
-                report = new RehearsalReport(
-                        Rehearsal.of(recording, present, proposed, progress::step), past.caveats(), diffs);
+                report =
+                        new RehearsalReport(Rehearsal.of(recording, present, proposed, progress::step), caveats, diffs);
             }
         } catch (ClusterRefusal refused) {
             throw CliException.refused(ErrorCodes.shortName(refused.code()) + ": " + refused.getMessage());

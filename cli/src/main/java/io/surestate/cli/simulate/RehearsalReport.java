@@ -57,7 +57,8 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
                 + ReplayText.notes(notes)
                 + loser().map(RehearsalReport::loss).orElse("")
                 + list("Refused", rehearsal.refused())
-                + list("Preempted", rehearsal.preempted());
+                + list("Preempted", rehearsal.preempted())
+                + list("Timed out", rehearsal.timedOut());
     }
 
     private static String loss(Rehearsal.Effect effect) {
@@ -155,6 +156,7 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
         json.writeEndArray();
         jobs("refused", rehearsal.refused(), json);
         jobs("preempted", rehearsal.preempted(), json);
+        jobs("timedOut", rehearsal.timedOut(), json);
     }
 
     private static void jobs(String key, List<ReplayedJob> jobs, JsonGenerator json) throws IOException {

@@ -20,7 +20,7 @@ final class ReplayText {
         if (seconds >= 3_600) {
             return String.format(Locale.ROOT, "%.1fh", seconds / 3_600);
         }
-        return seconds >= 60 ? Math.round(seconds / 60) + "m" : Math.round(seconds) + "s";
+        return seconds >= 600 ? Math.round(seconds / 60) + "m" : Math.round(seconds) + "s";
     }
 
     static String percent(double share) {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -111,33 +110,27 @@ public record Comparison(String kind, String name, int jobs, int notRun, Figures
         List<ReplayedJob> counted = all.stream()
                 .filter(job -> job.recorded().start() >= window.from())
                 .toList();
-        ToLongFunction<ReplayedJob> recorded = job -> job.recorded().start();
+
         return new Comparison(
                 kind,
                 name,
                 counted.size(),
                 (int) counted.stream().filter(job -> !job.ran()).count(),
-                figures(ran, recorded, recorded, nodes, window),
-                figures(ran, ReplayedJob::firstStart, ReplayedJob::lastStart, nodes, window));
+                figures(ran.stream().map(ReplayedJob::asRecorded).toList(), nodes, window),
+                figures(ran, nodes, window));
     }
 
-    private static Figures figures(
-            List<ReplayedJob> jobs,
-            ToLongFunction<ReplayedJob> firstStart,
-            ToLongFunction<ReplayedJob> lastStart,
-            List<NodeSpec> nodes,
-            Window window) {
+    private static Figures figures(List<ReplayedJob> jobs, List<NodeSpec> nodes, Window window) {
+
         double[] waits = jobs.stream()
                 .filter(job -> job.recorded().start() >= window.from())
-                .mapToDouble(
-                        job -> (firstStart.applyAsLong(job) - job.recorded().eligible()) / 1e3)
+                .mapToDouble(job -> job.waitMillis() / 1e3)
                 .sorted()
                 .toArray();
         double cpus = 0;
         double gpus = 0;
         for (ReplayedJob job : jobs) {
-            double share =
-                    window.share(lastStart.applyAsLong(job), job.recorded().run());
+            double share = window.share(job.lastStart(), job.runMillis());
             cpus += share * job.recorded().request().cpus();
             gpus += share * job.recorded().request().gpus();
         }

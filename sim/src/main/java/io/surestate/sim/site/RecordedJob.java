@@ -11,9 +11,22 @@ import java.util.Optional;
  * @param start is 0 if it never started
  * @param run is how long it ran, or would run if it started
  * @param withdrawn is when it was cancelled while it waited, or else 0
+ * @param preemptedMillis is how long it waited again after preemptions
  */
 public record RecordedJob(
-        String id, Owner owner, long eligible, long start, long run, long withdrawn, Request request) {
+        String id,
+        Owner owner,
+        long eligible,
+        long start,
+        long run,
+        long withdrawn,
+        Request request,
+        long preemptedMillis,
+        Conditions conditions) {
+    /** Describes a job of which the record has no conditions and no preemptions. */
+    public RecordedJob(String id, Owner owner, long eligible, long start, long run, long withdrawn, Request request) {
+        this(id, owner, eligible, start, run, withdrawn, request, 0, Conditions.from(eligible));
+    }
 
     /** Holds who submitted a job, and to which classes. Many jobs share one. */
     public record Owner(String user, String account, String partition, String qos) {}
@@ -23,7 +36,8 @@ public record RecordedJob(
      *
      * @param timeLimit is 0 for none, or for that of its partition
      * @param keepsWork is true if the job goes on where it was after a preemption
-     * @param spec is what Surestate's ledger knows beyond the amounts
+     * @param defaultMemory is true if {@code sbatch} chose its memory
+     * @param spec is what its user asked for, if Surestate's ledger has recorded it
      */
     public record Request(
             long timeLimit,
@@ -32,6 +46,7 @@ public record RecordedJob(
             long memoryBytes,
             long gpus,
             boolean keepsWork,
+            boolean defaultMemory,
             Optional<JobSpec> spec) {
 
         /** Those that need certain nodes go first, and then the largest, since the others fit into what they leave. */
@@ -56,6 +71,18 @@ public record RecordedJob(
     }
 
     RecordedJob running(long millis) {
-        return new RecordedJob(id, owner, eligible, start, millis, withdrawn, request);
+        return new RecordedJob(id, owner, eligible, start, millis, withdrawn, request, preemptedMillis, conditions);
+    }
+
+    RecordedJob eligibleAt(long millis) {
+        return new RecordedJob(id, owner, millis, start, run, withdrawn, request, preemptedMillis, conditions);
+    }
+
+    long arrival() {
+        return conditions.releaseMillis();
+    }
+
+    long waitMillis() {
+        return start - eligible + preemptedMillis;
     }
 }

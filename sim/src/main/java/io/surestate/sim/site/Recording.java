@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * Holds the jobs to replay. Those that started before the window only make its first state, and those that never started only
  * compete, so neither count in its waits.
  *
- * @param jobs are in the order in which they became eligible
+ * @param jobs are in the order of their arrivals
  * @param fromMillis is the start of the window
  * @param toMillis is its end, up to which the use of the nodes counts
  */
@@ -43,7 +43,7 @@ public record Recording(List<RecordedJob> jobs, long fromMillis, long toMillis) 
                     }
                     return job.run() == UNFINISHED ? job.running(Math.max(0, endMillis - job.start())) : job;
                 })
-                .sorted(Comparator.comparingLong(RecordedJob::eligible))
+                .sorted(Comparator.comparingLong(RecordedJob::arrival))
                 .toList();
     }
 

@@ -18,12 +18,14 @@ import java.util.stream.IntStream;
  * @param effects has the line of all jobs, and then those of the classes and tenants
  * @param refused has the jobs that only the proposed rules refuse or never start
  * @param preempted has the jobs that they preempt more often in most runs
+ * @param timedOut has the jobs that only they stop at a shorter time limit
  */
 public record Rehearsal(
         int runs,
         List<Effect> effects,
         List<ReplayedJob> refused,
         List<ReplayedJob> preempted,
+        List<ReplayedJob> timedOut,
         List<ReplayedJob> notRunToday) {
 
     private static final int RUNS_MAX = 8;
@@ -102,6 +104,7 @@ public record Rehearsal(
                 List.copyOf(effects),
                 refused,
                 preempted,
+                inMostRuns(before, after, (was, is) -> is.timedOut() && !was.timedOut()),
                 before.get(0).jobs().stream()
                         .filter(job -> recording.counts(job.recorded()) && !job.ran())
                         .toList());

@@ -38,6 +38,7 @@ final class SacctReader {
     private Optional<TraceException> firstSkipped = Optional.empty();
     private int skipped;
     private int leftOut;
+    private int steps;
 
     SacctTrace read(Path file, TraceBounds bounds) throws IOException {
         try (TraceTable table = TraceTable.open(
@@ -58,8 +59,10 @@ final class SacctReader {
                 .filter(RecordedJob::started)
                 .mapToLong(job -> job.start() + Math.max(0, job.run()))
                 .max()
-                .orElseThrow(() -> firstSkipped.orElseGet(
-                        () -> new TraceException(file + ": no job that has started (expected: at least one)")));
+                .orElseThrow(() -> firstSkipped.orElseGet(() -> new TraceException(file
+                        + (steps > 0 && jobs.isEmpty() && leftOut == 0
+                                ? ": every JobID has a dot, as that of a step does (expected: jobs, such as 101; a spreadsheet may have made 101.0 of that)"
+                                : ": no job that has started (expected: at least one)"))));
         return new SacctTrace(
                 Recording.completed(jobs, last), leftOut, firstSkipped.map(TraceException::getMessage), skipped);
     }
@@ -71,6 +74,7 @@ final class SacctReader {
 
     private void add(TraceRow row) {
         if (row.text("jobid").contains(".")) {
+            steps++;
             return;
         }
         if (has(row, "start") && !row.text("alloctres").isEmpty()) {
@@ -129,6 +133,7 @@ final class SacctReader {
                         cpus,
                         amount(row, column, tres, "mem"),
                         gpus,
+                        false,
                         false,
                         Optional.empty()),
                 first -> first);

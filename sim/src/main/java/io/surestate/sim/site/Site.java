@@ -3,13 +3,16 @@ package io.surestate.sim.site;
 import com.google.protobuf.Message;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
+import io.surestate.api.v1.AttestationState;
 import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
+import io.surestate.api.v1.ResourceDiff;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.DeleteReservation;
 import io.surestate.log.v1.Envelope;
@@ -27,7 +30,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +45,9 @@ import java.util.stream.Stream;
  * @param countsMemory is false if memory was not allocated, so that the recorded amounts mean nothing
  */
 public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange> changes, boolean countsMemory) {
+
+    /** A replay has no verdicts, so this label marks the nodes that are attested today. */
+    static final String ATTESTED_LABEL = "replay/attested";
 
     private static final Set<ConfigResource.KindCase> REPLAYED = EnumSet.of(
             ConfigResource.KindCase.TENANT,
@@ -56,6 +64,20 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
         return REPLAYED.stream()
                 .map(kind -> kind.name().toLowerCase(Locale.ROOT))
                 .toList();
+    }
+
+    /** Names the part of a change that no replay follows, if it has one. */
+    public static Optional<String> notReplayed(ResourceDiff diff) {
+        ConfigResource after = diff.getAfter();
+        if (!REPLAYED.contains(after.getKindCase())) {
+            return Optional.of(ConfigResources.path(after));
+        }
+        return diff.getBefore()
+                        .getTenant()
+                        .getAutoSizeList()
+                        .equals(after.getTenant().getAutoSizeList())
+                ? Optional.empty()
+                : Optional.of("the autoSize of " + ConfigResources.path(after));
     }
 
     /** Returns whether the amounts of memory decide anything. */
@@ -115,7 +137,11 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
     private static Node copy(Node model, String name) {
         NodeSpec.Builder spec = model.getSpec().toBuilder().setHostname(name).setAddress(name);
         spec.getDevicesBuilderList().forEach(device -> device.setHardwareId(name + "-" + device.getOrdinal()));
-        return Node.newBuilder().setName(name).setSpec(spec).build();
+        return Node.newBuilder()
+                .setName(name)
+                .setSpec(spec)
+                .setStatus(model.getStatus())
+                .build();
     }
 
     /** A partition that has the model by its name would not get the copies by itself. */
@@ -135,15 +161,32 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
     public VirtualCluster build() {
         VirtualCluster cluster = VirtualCluster.empty();
         for (Node node : nodes) {
-            cluster.register(
-                    node.getName(),
-                    node.getSpec().toBuilder()
-                            .clearJobClasses()
-                            .setMemoryBytes(Math.max(1 << 20, node.getSpec().getMemoryBytes()))
-                            .build());
+            NodeSpec.Builder spec = node.getSpec().toBuilder()
+                    .clearJobClasses()
+                    .setMemoryBytes(Math.max(1 << 20, node.getSpec().getMemoryBytes()));
+            if (node.getStatus().getAttestation().getState() == AttestationState.ATTESTATION_STATE_ATTESTED) {
+                spec.addLabelsBuilder().setKey(ATTESTED_LABEL).setValue("true");
+            }
+            cluster.register(node.getName(), spec.build());
         }
+        putPools(cluster);
         put(cluster, rules.stream());
         return cluster;
+    }
+
+    /** Jobs and classes name pools. These have no provider, since the recorded outages say when their nodes were off. */
+    private void putPools(VirtualCluster cluster) {
+        Map<String, NodePool.Builder> pools = new TreeMap<>();
+        nodes.forEach(node -> pools.computeIfAbsent(
+                        node.getSpec().getPool(), name -> NodePool.newBuilder().setName(name))
+                .addNodes(node.getName()));
+        pools.remove("");
+        pools.values()
+                .forEach(pool -> cluster.apply(Envelope.newBuilder()
+                        .setPutResources(PutResources.newBuilder()
+                                .addResources(admit(
+                                        ResourceKinds.POOL,
+                                        ResourceKinds.POOL.wrap(pool.build()).build())))));
     }
 
     /** Runs the action while no quota or limit of a class holds a job back. */

@@ -3,8 +3,10 @@ package io.surestate.sim.site;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.PastJobs;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.jobclass.ClassRefusal;
@@ -21,15 +23,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
  * Replays recorded jobs on the servers' admission, scheduler and state machine. It starts with the jobs that ran and waited at the
- * start of the window. A job arrives when it became eligible, and runs as long as it did; if it is preempted, it starts from the
+ * start of the window. A job arrives when its {@link Conditions} are met, and runs as long as it did; if it is preempted, it starts from the
  * beginning, unless it keeps its work. Single use.
  */
 public final class SiteReplay implements ReplayHooks {
@@ -39,6 +44,8 @@ public final class SiteReplay implements ReplayHooks {
     /** After the last recorded job, the others wait so long for reservations to end. */
     private static final long RESERVED_MILLIS_MAX = 31 * 24 * HOUR;
 
+    private static final String NEVER_FITS = "it fits on no nodes of its partition, or not within its tenant's maximum";
+
     private final Site site;
     private final VirtualCluster cluster;
     private final ClusterQueue queue;
@@ -47,6 +54,11 @@ public final class SiteReplay implements ReplayHooks {
     private final Deque<SiteChange> changes;
     private final Set<LiveJob> live = new LinkedHashSet<>();
     private final List<ReplayedJob> done = new ArrayList<>();
+    private final DependentJobs dependents;
+    private final Map<String, ArrayBacklog> arrays = new HashMap<>();
+    /** Holds, by their indexes, the jobs that wait for other jobs or in an array. */
+    private final Map<Integer, RecordedJob> unsubmitted = new TreeMap<>();
+
     private final Progress progress;
     private long fromMillis;
 
@@ -58,6 +70,7 @@ public final class SiteReplay implements ReplayHooks {
         driver = new ReplayDriver(cluster, queue, this);
         submissions = new Submissions(cluster.state(), site.hasMemory());
         changes = new ArrayDeque<>(site.changes());
+        dependents = new DependentJobs(driver);
     }
 
     /** Returns the nodes, each with the partitions that it is in. */
@@ -70,11 +83,12 @@ public final class SiteReplay implements ReplayHooks {
     public List<ReplayedJob> play(Recording recording) {
         List<RecordedJob> jobs = recording.jobs();
         fromMillis = recording.fromMillis();
+        jobs.forEach(dependents::expect);
         for (int next = begin(recording); next < jobs.size(); next++) {
-            if (jobs.get(next).eligible() > cluster.timeMillis()) {
-                driver.advanceTo(jobs.get(next).eligible());
+            if (jobs.get(next).arrival() > cluster.timeMillis()) {
+                driver.advanceTo(jobs.get(next).arrival());
             }
-            submit(jobs.get(next), next);
+            arrive(jobs.get(next), next);
         }
         driver.runWhile(() -> hasJobEvents() || (!live.isEmpty() && !changes.isEmpty()));
         // Jobs that wait for a reservation to end start then.
@@ -82,12 +96,14 @@ public final class SiteReplay implements ReplayHooks {
         driver.runWhile(() -> hasJobEvents() || (!live.isEmpty() && queue.nextCalendarChangeMillis() < idleUntil));
         live.stream()
                 .map(job -> job.replayed)
-                .forEach(job -> done.add(
-                        job.ran()
-                                ? job
-                                : ReplayedJob.notRun(
-                                        job.recorded(),
-                                        "it fits on no nodes of its partition, or not within its tenant's maximum")));
+                .forEach(job -> done.add(job.ran() ? job : ReplayedJob.notRun(job.recorded(), NEVER_FITS)));
+        unsubmitted
+                .values()
+                .forEach(job -> done.add(ReplayedJob.notRun(
+                        job,
+                        job.conditions().awaited().isEmpty()
+                                ? NEVER_FITS
+                                : "it or a job that it depends on never starts")));
         return List.copyOf(done);
     }
 
@@ -96,13 +112,13 @@ public final class SiteReplay implements ReplayHooks {
         List<RecordedJob> jobs = recording.jobs();
         List<Integer> started = new ArrayList<>();
         int next = 0;
-        for (; next < jobs.size() && jobs.get(next).eligible() < fromMillis; next++) {
+        for (; next < jobs.size() && jobs.get(next).arrival() < fromMillis; next++) {
             if (recording.ranBefore(jobs.get(next))) {
                 started.add(next);
             } else {
                 // The job keeps its age, which decides when it is overdue.
-                cluster.advance(jobs.get(next).eligible());
-                submit(jobs.get(next), next);
+                cluster.advance(jobs.get(next).arrival());
+                arrive(jobs.get(next), next);
             }
         }
         cluster.advance(fromMillis);
@@ -144,6 +160,7 @@ public final class SiteReplay implements ReplayHooks {
     }
 
     private void finished(ReplayedJob job) {
+        dependents.ended(job.recorded(), cluster.timeMillis());
         done.add(job);
         progress.done(1);
     }
@@ -152,33 +169,63 @@ public final class SiteReplay implements ReplayHooks {
     private void resume(RecordedJob recorded, int index) {
         long elapsed = fromMillis - recorded.start();
         if (elapsed >= recorded.run()) {
+            dependents.ended(recorded, fromMillis);
             progress.done(1);
             return;
         }
-        Job.Builder job = submissions.of(recorded, index).toBuilder();
+        Job.Builder job = submissions.asGranted(recorded, index).toBuilder();
         long limit = recorded.request().timeLimit();
         job.getSpecBuilder().setTimeLimitMillis(limit == 0 ? 0 : Math.max(1_000, limit - elapsed));
-        Optional<String> problem = admit(job.build(), recorded);
+        Optional<String> problem = admit(job.build(), recorded, fromMillis);
         if (problem.isPresent()) {
             job.getSpecBuilder().setJobClass(JobClasses.NONE).clearQos();
-            admit(job.build(), recorded).ifPresent(again -> finished(ReplayedJob.notRun(recorded, again)));
+            admit(job.build(), recorded, fromMillis).ifPresent(again -> finished(ReplayedJob.notRun(recorded, again)));
         }
         driver.pass();
     }
 
-    private void submit(RecordedJob recorded, int index) {
-        admit(submissions.of(recorded, index), recorded)
+    private void arrive(RecordedJob recorded, int index) {
+        unsubmitted.put(index, recorded);
+        dependents.await(recorded.conditions(), () -> {
+            long since = recorded.eligible() < fromMillis ? recorded.eligible() : cluster.timeMillis();
+            array(recorded)
+                    .ifPresentOrElse(
+                            array -> array.add(since, eligible -> submit(recorded, index, eligible)),
+                            () -> submit(recorded, index, since));
+        });
+    }
+
+    private Optional<ArrayBacklog> array(RecordedJob job) {
+        return Optional.of(job.conditions().array())
+                .filter(uid -> !uid.isEmpty())
+                .map(uid -> arrays.computeIfAbsent(
+                        uid,
+                        first -> new ArrayBacklog(
+                                driver, cluster::timeMillis, job.conditions().maxRunning())));
+    }
+
+    private void submit(RecordedJob recorded, int index, long eligibleMillis) {
+        unsubmitted.remove(index);
+        if (recorded.withdrawn() != 0 && recorded.withdrawn() <= cluster.timeMillis()) {
+            finished(ReplayedJob.notRun(recorded, ""));
+            return;
+        }
+        admit(submissions.of(recorded, index), recorded, eligibleMillis)
                 .ifPresent(problem -> finished(ReplayedJob.notRun(recorded, problem)));
     }
 
     /** Returns why the job was refused. */
-    private Optional<String> admit(Job job, RecordedJob recorded) {
+    private Optional<String> admit(Job job, RecordedJob recorded, long eligibleMillis) {
         try {
-            LiveJob admitted = new LiveJob(recorded);
-            admitted.uid = driver.submit(
-                    SubmissionLimits.withDefaults(cluster.state(), ClassAdmission.admit(cluster.state(), job)),
-                    admitted);
+            Job complete = SubmissionLimits.withDefaults(cluster.state(), ClassAdmission.admit(cluster.state(), job));
+            LiveJob admitted = new LiveJob(recorded, complete.getSpec(), eligibleMillis);
+            admitted.uid = driver.submit(complete, admitted);
             live.add(admitted);
+            array(recorded).ifPresent(array -> array.count(1, 0));
+            if (recorded.conditions().deadlineMillis() != 0) {
+                long needed = complete.getSpec().getTimeLimitMillis() == 0 ? 0 : JobFacts.shortestLimit(complete);
+                driver.at(recorded.conditions().deadlineMillis() - needed, admitted::missDeadline);
+            }
             if (recorded.withdrawn() != 0) {
                 driver.at(recorded.withdrawn(), () -> driver.cancel(admitted.uid));
             }
@@ -190,13 +237,19 @@ public final class SiteReplay implements ReplayHooks {
 
     private final class LiveJob implements SimulatedJob {
         private final RecordedJob recorded;
+        private final JobSpec spec;
         private ReplayedJob replayed;
         private String uid = "";
 
         /** Holds the work that the next run does not have to repeat. */
         private long keptMillis;
 
-        LiveJob(RecordedJob recorded) {
+        private long waitsSinceMillis;
+        private boolean runs;
+
+        LiveJob(RecordedJob recorded, JobSpec spec, long eligibleMillis) {
+            this.spec = spec;
+            this.waitsSinceMillis = eligibleMillis;
             this.recorded = recorded;
             this.replayed = ReplayedJob.notRun(recorded, "");
             this.keptMillis = recorded.started() ? Math.max(0, fromMillis - recorded.start()) : 0;
@@ -204,13 +257,42 @@ public final class SiteReplay implements ReplayHooks {
 
         @Override
         public long start(GangPlacement gang) {
-            replayed = replayed.startedAt(cluster.timeMillis() - keptMillis);
-            return recorded.run() - keptMillis;
+            long now = cluster.timeMillis();
+            long limit = gang.getTimeLimitMillis() == 0 ? spec.getTimeLimitMillis() : gang.getTimeLimitMillis();
+            long run = isShorterThanRecorded(limit) ? Math.min(recorded.run(), keptMillis + limit) : recorded.run();
+            replayed = replayed.startedAt(now - keptMillis, now - waitsSinceMillis, run);
+            runs = true;
+            array(recorded).ifPresent(array -> array.count(-1, 1));
+            dependents.started(recorded, now);
+            return run - keptMillis;
+        }
+
+        /** A job may have run for longer than its own limit, in several attempts or while it stopped. */
+        private boolean isShorterThanRecorded(long limit) {
+            long had = recorded.request().timeLimit();
+            return limit != 0
+                    && (had == 0 || limit < had)
+                    && recorded.start() >= fromMillis
+                    && recorded.request().spec().isPresent();
+        }
+
+        void missDeadline() {
+            if (!replayed.ran()) {
+                replayed = ReplayedJob.notRun(recorded, "it cannot finish by its deadline");
+                driver.cancel(uid);
+            }
         }
 
         @Override
         public void preempted() {
             keptMillis = recorded.request().keepsWork() ? cluster.timeMillis() - replayed.lastStart() : 0;
+            replayed = replayed.preempted();
+            waitsSinceMillis = cluster.timeMillis();
+            runs = false;
+            array(recorded).ifPresent(array -> array.count(1, -1));
+            if (spec.getNoRequeue()) {
+                driver.at(cluster.timeMillis(), () -> driver.cancel(uid));
+            }
             passAtPlannedEnd();
         }
 
@@ -218,12 +300,13 @@ public final class SiteReplay implements ReplayHooks {
         public void ended() {
             passAtPlannedEnd();
             live.remove(this);
+            array(recorded).ifPresent(array -> array.count(runs ? 0 : -1, runs ? -1 : 0));
             finished(replayed);
         }
 
         /** A run that is cut short still causes a pass when it would have ended, and the replay lasts until then. */
         private void passAtPlannedEnd() {
-            long end = replayed.lastStart() + recorded.run();
+            long end = replayed.lastStart() + replayed.runMillis();
             if (replayed.ran() && end > cluster.timeMillis()) {
                 driver.at(end, () -> {});
             }

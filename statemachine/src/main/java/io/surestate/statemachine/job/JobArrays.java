@@ -86,6 +86,9 @@ public final class JobArrays {
             spec.getDependenciesBuilder().setKeepPending(true);
         }
         Job.Builder element = array.hasLogin() ? Job.newBuilder().setLogin(array.getLogin()) : Job.newBuilder();
+        if (array.getStatus().hasStated()) {
+            element.getStatusBuilder().setStated(array.getStatus().getStated());
+        }
         return element.setName(new ElementName(array.getName(), index).toString())
                 .setTenant(array.getTenant())
                 .setPrincipal(array.getPrincipal())

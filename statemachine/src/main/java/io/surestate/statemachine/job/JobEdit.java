@@ -132,6 +132,9 @@ public final class JobEdit {
         if (txn.hasLevel(FeatureLevels.DOMAIN_WAIT) && GroupSize.places(job.getSpec()) > 1) {
             recordEligibility();
         }
+        if (txn.hasLevel(FeatureLevels.STATED_REQUESTS)) {
+            StatedRequests.noteRelease(txn, job);
+        }
         Job done = job.setRevision(txn.index()).build();
         WebhookDeliveries.store(txn, done);
         txn.add(new Change.JobPut(done));

@@ -136,6 +136,9 @@ public final class SubmitJobHandler {
         if (request.getStatus().getSizeUnchecked() && txn.hasLevel(FeatureLevels.LATE_SIZE_CHECKS)) {
             edit.status().setSizeUnchecked(true);
         }
+        if (request.getStatus().hasStated() && txn.hasLevel(FeatureLevels.STATED_REQUESTS)) {
+            edit.status().setStated(request.getStatus().getStated());
+        }
         edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
         if (request.getSpec().hasDependencies()) {
             edit.waitFor(LiveJobs.pin(

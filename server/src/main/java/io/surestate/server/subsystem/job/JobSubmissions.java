@@ -12,6 +12,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.job.StatedRequests;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
@@ -59,7 +60,7 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
         ClusterState state = view.state();
         Job resolved = NetworkAdmission.admit(
                 state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
-        return subsystems.apply(state, withDefaults(state, resolved));
+        return StatedRequests.record(state.meta(), resolved, subsystems.apply(state, withDefaults(state, resolved)));
     }
 
     /** Gives the job its classes and its default time limit. */

@@ -55,6 +55,12 @@ record StartConditions(StateTransaction txn, JobPatch changes) {
         if (changes.hasJobClass()) {
             SizeChecks.request(txn, edit);
         }
+        if (changes.hasJobClass() && edit.status().hasStated()) {
+            edit.status()
+                    .getStatedBuilder()
+                    .setJobClass(JobClasses.named(edit.job().getSpec()))
+                    .setQos(changes.getQos());
+        }
         setTimes(edit);
         if (changes.hasDependencies()) {
             setDependencies(edit);

@@ -102,6 +102,9 @@ record TimeLimitUpdate(StateTransaction txn, AmendJob command) {
 
     private void setTimeLimit(JobEdit edit, Job job, long millis) {
         edit.job().getSpecBuilder().setTimeLimitMillis(millis);
+        if (edit.status().hasStated()) {
+            edit.status().getStatedBuilder().setTimeLimitMillis(millis);
+        }
         if (!isRunning(job) || JobGates.isRemote(job)) {
             return;
         }
