@@ -132,6 +132,21 @@ public final class LedgerRules {
                         .orElse(true);
     }
 
+    /** A gang that restarts in place takes a spare in whichever entry makes that usable, such as one that enlarges a fabric pool. */
+    private boolean takesOwnSpare(String id, AppliedEntry applied) {
+        Allocation made = live.getOrDefault(id, Allocation.getDefaultInstance());
+        return made.hasTask()
+                && applied.changes().stream()
+                        .anyMatch(change -> change instanceof Change.AllocationRemoved spare
+                                && spare.allocation().getReason().startsWith("taken for task")
+                                && spare.allocation()
+                                        .getTask()
+                                        .getJobUid()
+                                        .equals(made.getTask().getJobUid())
+                                && spare.allocation().getNode().equals(made.getNode())
+                                && spare.allocation().getClaim().equals(made.getClaim()));
+    }
+
     private Optional<String> follow(
             Change change, long index, Set<CommandCase> kinds, Set<String> touched, Set<String> made) {
         if (change instanceof Change.NodePut put) {
@@ -246,7 +261,7 @@ public final class LedgerRules {
                 return problem;
             }
         }
-        unexplained.removeIf(id -> promised(id, kinds));
+        unexplained.removeIf(id -> promised(id, kinds) || takesOwnSpare(id, applied));
         return wrong(unexplained.isEmpty(), "made without a plan: " + unexplained);
     }
 
