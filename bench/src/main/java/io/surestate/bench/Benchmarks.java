@@ -5,6 +5,7 @@ import io.surestate.bench.compare.Compare;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.job.HistoryQueries;
 import io.surestate.bench.job.ReplayYear;
+import io.surestate.bench.job.StartLatency;
 import io.surestate.bench.job.UsageYear;
 import io.surestate.bench.placement.GangBench;
 import io.surestate.bench.placement.PlacementBench;
@@ -16,6 +17,7 @@ import io.surestate.bench.prediction.TypeCost;
 import io.surestate.bench.recovery.CrashRestartTime;
 import io.surestate.bench.recovery.NodeLossTime;
 import io.surestate.bench.recovery.RestartTime;
+import io.surestate.bench.replay.ClusterPooling;
 import io.surestate.bench.replay.PowerThroughput;
 import io.surestate.bench.replay.RegionWait;
 import io.surestate.bench.scale.IdleCost;
@@ -47,6 +49,7 @@ import picocli.CommandLine.Spec;
         description = "Run a benchmark.",
         synopsisSubcommandLabel = "NAME",
         subcommands = {
+            ClusterPooling.class,
             ColdStart.class,
             Compare.class,
             CrashRestartTime.class,
@@ -65,6 +68,7 @@ import picocli.CommandLine.Spec;
             ServerStartTime.class,
             ServiceReplay.class,
             SizeCost.class,
+            StartLatency.class,
             SupernodeBench.class,
             TypeAccuracy.class,
             TypeCost.class

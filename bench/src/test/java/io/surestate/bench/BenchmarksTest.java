@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -79,6 +80,32 @@ class BenchmarksTest {
                         .find())
                 .as("benchmarks that no page in docs names; describe or delete them")
                 .isEmpty();
+    }
+
+    @Test
+    void clustersThatAreBusyInTurnNeedHalfTheGpusWhenPooled(@TempDir Path directory) throws IOException {
+        String header = "submission_time,duration,num_gpu\n";
+        Path day = Files.writeString(directory.resolve("day.csv"), header + "0,100,64\n200,100,8\n400,100,8\n");
+        Path night = Files.writeString(directory.resolve("night.csv"), header + "100,100,8\n300,100,8\n500,100,8\n");
+
+        assertThat(run("ClusterPooling", "--wait", "0", day.toString(), night.toString()))
+                .isZero();
+
+        assertThat(out.toString()).contains("apart: 16 GPUs, load 50.0 %", "pooled: 8 GPUs, load 100.0 %");
+    }
+
+    @Test
+    void podsThatAskForAQuarterUseOnlyThatOfWholeGpus(@TempDir Path directory) throws IOException {
+        Path nodes = Files.writeString(
+                directory.resolve("nodes.csv"), "sn,cpu_milli,memory_mib,gpu,model\nn,64000,65536,5,T4\n");
+        Path pods = Files.writeString(
+                directory.resolve("pods.csv"),
+                "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec\np,100,10,1,250,\n");
+
+        assertThat(run("PlacementMixes", "--whole-gpus", nodes.toString(), pods.toString(), "1"))
+                .isZero();
+
+        assertThat(out.toString()).contains("100.00 % of the GPUs with shares", "25.00 % with whole GPUs");
     }
 
     @ParameterizedTest

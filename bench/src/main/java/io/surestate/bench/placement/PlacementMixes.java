@@ -2,6 +2,7 @@ package io.surestate.bench.placement;
 
 import io.surestate.api.Names;
 import io.surestate.bench.harness.IntegerArgument;
+import io.surestate.bench.harness.TraceArgument;
 import io.surestate.sim.Progress;
 import io.surestate.sim.openb.InflationExperiment;
 import io.surestate.sim.openb.OpenbNode;
@@ -10,11 +11,7 @@ import io.surestate.sim.openb.OpenbPolicies;
 import io.surestate.sim.openb.OpenbReader;
 import io.surestate.sim.openb.PodMix;
 import io.surestate.sim.openb.PolicyResult;
-import io.surestate.sim.trace.TraceBounds;
-import io.surestate.sim.trace.TraceException;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +21,7 @@ import java.util.stream.LongStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -39,10 +37,6 @@ public final class PlacementMixes implements Callable<Integer> {
     private static final int SEEDS_MAX = 1_000;
     private static final int FULL_PERCENT = 100;
     private static final int INFLATED_PERCENT = 130;
-
-    private interface Reader<T> {
-        List<T> read(Path file, TraceBounds bounds) throws IOException;
-    }
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -61,18 +55,27 @@ public final class PlacementMixes implements Callable<Integer> {
             description = "Runs per mix and policy, with seeds from 42 on (default: ${DEFAULT-VALUE}).")
     private int seeds;
 
+    @Option(
+            names = "--whole-gpus",
+            description = "Compare shares of GPUs with a whole GPU for each pod that asks for a share.")
+    private boolean wholeGpus;
+
     @Override
     public Integer call() {
         if (seeds > SEEDS_MAX) {
             throw misused("SEEDS", Integer.toString(seeds), "at most " + SEEDS_MAX);
         }
-        List<OpenbNode> nodes = read("NODES_CSV", nodeList, OpenbReader::nodes);
-        List<OpenbPod> pods = read("PODS_CSV", podList, OpenbReader::pods);
+        List<OpenbNode> nodes = TraceArgument.read(spec, "NODES_CSV", nodeList, OpenbReader::nodes);
+        List<OpenbPod> pods = TraceArgument.read(spec, "PODS_CSV", podList, OpenbReader::pods);
         if (nodes.stream().allMatch(node -> node.gpus() == 0)) {
             throw misused("NODES_CSV", nodeList.toString(), "nodes with GPUs");
         }
         if (pods.stream().allMatch(pod -> pod.gpus() == 0)) {
             throw misused("PODS_CSV", podList.toString(), "pods with GPUs");
+        }
+        if (wholeGpus) {
+            compareWithWholeGpus(nodes, pods);
+            return CommandLine.ExitCode.OK;
         }
         print("mix", "fgd@100", "surestate@100", "fgd@130", "surestate@130", "fgd pods", "surestate pods");
         for (PodMix mix : PodMix.STANDARD) {
@@ -92,13 +95,33 @@ public final class PlacementMixes implements Callable<Integer> {
     }
 
     private PolicyResult run(String policy, List<OpenbNode> nodes, List<OpenbPod> pods) {
-        return new InflationExperiment(nodes, pods, INFLATED_PERCENT / 100.0, Random::new, System::nanoTime)
+        return experiment(nodes, pods)
                 .run(
                         policy,
                         new OpenbPolicies(pods).named(policy).orElseThrow(),
-                        LongStream.range(FIRST_SEED, FIRST_SEED + seeds).boxed().toList(),
+                        seedList(),
                         Runnable::run,
                         Progress.unseen());
+    }
+
+    private static InflationExperiment experiment(List<OpenbNode> nodes, List<OpenbPod> pods) {
+        return new InflationExperiment(nodes, pods, INFLATED_PERCENT / 100.0, Random::new, System::nanoTime);
+    }
+
+    private List<Long> seedList() {
+        return LongStream.range(FIRST_SEED, FIRST_SEED + seeds).boxed().toList();
+    }
+
+    private void compareWithWholeGpus(List<OpenbNode> nodes, List<OpenbPod> pods) {
+        PolicyResult whole = experiment(nodes, pods)
+                .runWithWholeGpus(new OpenbPolicies(pods).named("surestate").orElseThrow(), seedList());
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        Locale.ROOT,
+                        "the placed pods ask for %s %% of the GPUs with shares, and for %s %% with whole GPUs%n",
+                        allocated(run("surestate", nodes, pods), INFLATED_PERCENT),
+                        allocated(whole, INFLATED_PERCENT));
     }
 
     /** A dash where a run has no pod at that percent, as on a small cluster. */
@@ -125,20 +148,5 @@ public final class PlacementMixes implements Callable<Integer> {
 
     private ParameterException misused(String label, String value, String expected) {
         return new ParameterException(spec.commandLine(), Names.message(label, value, expected));
-    }
-
-    private <T> List<T> read(String label, Path file, Reader<T> reader) {
-        try {
-            return reader.read(file, TraceBounds.ordinary());
-        } catch (NoSuchFileException missing) {
-            throw new ParameterException(spec.commandLine(), label + ": " + file + ": no such file", missing);
-        } catch (IOException unreadable) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    label + ": " + file + ": cannot be read (expected: a readable file): " + unreadable.getMessage(),
-                    unreadable);
-        } catch (TraceException unreadable) {
-            throw new ParameterException(spec.commandLine(), label + ": " + unreadable.getMessage(), unreadable);
-        }
     }
 }

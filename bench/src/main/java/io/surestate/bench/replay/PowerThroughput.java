@@ -75,6 +75,7 @@ public final class PowerThroughput implements Callable<Integer> {
         private final boolean cappable;
         private double gpuMillis;
         private double mostWatts;
+        private double wattMillis;
         private long mostExcess = Long.MIN_VALUE;
 
         Run(List<PowerCurve> curves, long budget, boolean cappable) {
@@ -113,10 +114,11 @@ public final class PowerThroughput implements Callable<Integer> {
             double gpus = gpuMillis / RUN_MILLIS;
             System.out.printf(
                     Locale.ROOT,
-                    "%-10s work of %.1f GPUs (%.1f %%); at most %.0f W drawn of %d W; charged beyond the budget: %d W%n",
+                    "%-10s work of %.1f GPUs (%.1f %%), %.0f Wh for an hour of one; at most %.0f W drawn of %d W; charged beyond the budget: %d W%n",
                     name,
                     gpus,
                     unlimited == 0 ? 100 : 100 * gpus / unlimited,
+                    wattMillis / gpuMillis,
                     mostWatts,
                     budget().total(),
                     Math.max(0, mostExcess));
@@ -176,6 +178,7 @@ public final class PowerThroughput implements Callable<Integer> {
                 }
             }
             mostWatts = Math.max(mostWatts, watts);
+            wattMillis += watts * STEP_MILLIS;
         }
     }
 }

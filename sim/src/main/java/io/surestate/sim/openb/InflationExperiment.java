@@ -101,6 +101,19 @@ public final class InflationExperiment {
                 progress);
     }
 
+    /** Runs a policy that gives a whole GPU to each pod that asks for a share. Only that share counts as in use. */
+    public PolicyResult runWithWholeGpus(PolicyFactory policy, List<Long> seeds) {
+        return run(
+                () -> "whole GPUs",
+                (nodes, generator) -> {
+                    PodPlacer placer = new PolicyPlacer(nodes, policy, generator, false, nanos);
+                    return (pod, decided) -> placer.place(pod.withWholeGpus(), decided);
+                },
+                seeds,
+                Runnable::run,
+                Progress.unseen());
+    }
+
     /**
      * Runs a user's scheduler instead of a policy, with a process of its own for each seed.
      *

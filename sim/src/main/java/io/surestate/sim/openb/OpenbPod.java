@@ -3,6 +3,7 @@ package io.surestate.sim.openb;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.scheduler.capacity.Shape;
+import io.surestate.statemachine.state.value.Amounts;
 import java.util.List;
 
 /**
@@ -32,5 +33,9 @@ public record OpenbPod(String name, long cpuMilli, long memoryMib, int gpus, int
                 ? List.of()
                 : List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, models, gpus, gpuMilli));
         return new Shape(cpuMilli, memoryMib << MEBIBYTE_SHIFT, asks);
+    }
+
+    OpenbPod withWholeGpus() {
+        return gpus == 0 ? this : new OpenbPod(name, cpuMilli, memoryMib, gpus, Amounts.WHOLE_MILLI, models);
     }
 }
