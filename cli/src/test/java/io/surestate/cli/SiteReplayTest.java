@@ -119,4 +119,22 @@ class SiteReplayTest {
                         .err())
                 .contains("write the file with: TZ=UTC sacct -a -X -D -P");
     }
+
+    @Test
+    void idsThatASpreadsheetHasMadeDecimalsAreNamedAsTheCause() throws IOException {
+        String jobs = job(101, 0, 0, 10, "cpu=8,node=1", "train").replace("101|ann", "101.0|ann");
+
+        assertThat(replay(HEADING + jobs, "").err()).contains("every JobID has a dot");
+    }
+
+    @Test
+    void aShortWaitKeepsItsSeconds() throws IOException {
+        assertThat(replay(
+                                HEADING
+                                        + job(1, 0, 0, 126, "cpu=32,node=4", "a")
+                                        + job(2, 0, 126, 252, "cpu=32,node=4", "b"),
+                                "")
+                        .out())
+                .contains("63s");
+    }
 }

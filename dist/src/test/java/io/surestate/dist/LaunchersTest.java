@@ -254,6 +254,8 @@ class LaunchersTest {
         "simulate --workload sacct:jobs, 4",
         "simulate --policy surestate, 4",
         "simulate --pools, 1",
+        "diff --replay 30d, 4",
+        "diff --replay 2h, 1",
         "pool --pool p, 1"
     })
     void optimizesOnlyLongReplays(String arguments, int compilers) {

@@ -122,6 +122,7 @@ public final class ReplayYear implements Callable<Integer> {
                     (60L << 30) * gpus[job],
                     gpus[job],
                     false,
+                    false,
                     Optional.empty());
             jobs.add(new RecordedJob(
                     "",

@@ -48,7 +48,7 @@ final class ImminentEnds {
         return imminent;
     }
 
-    /** Returns when the allocation's task is or was told to stop, or 0 if that is unknown. */
+    /** Returns when the stop of the allocation's task begins or began, or 0 if that is unknown. */
     private long end(Allocation held) {
         return held.hasTask() && held.getState() == AllocationState.ALLOCATION_STATE_RELEASING
                 ? held.getChangedClusterMillis()
