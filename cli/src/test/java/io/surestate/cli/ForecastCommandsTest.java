@@ -118,6 +118,9 @@ class ForecastCommandsTest {
 
         assertThat(out(command + " --procs 32")).containsPattern("5m,10m +2 +10.0% +10.0% +300 s +300 s +2 +0.0%");
         assertThat(run(command).err()).contains("--procs: missing");
+        assertThat(out(command + " --procs 20")).contains("3 nodes with 24 GPUs instead of 20");
+        assertThat(run(command + " --procs 2000 --node-procs 2000").err()).contains("--node-procs: ");
+        assertThat(run(command + " --procs 2000000000").err()).contains("--procs: ");
     }
 
     @Test

@@ -263,6 +263,16 @@ class LaunchersTest {
     }
 
     @Test
+    void choosesUtf8IfTheLocaleOfOneCategoryIsNotInstalled() throws IOException {
+        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$LC_ALL\"\n");
+        Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));
+
+        assertThat(shell.run("env LC_ALL= LANG=C.UTF-8 LC_TIME=xx_YY sh bin/ssctl version", 60)
+                        .output())
+                .isEqualTo("C.UTF-8\n");
+    }
+
+    @Test
     void savesTheLimitOnOpenFilesForSbatch() throws IOException {
         Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_NOFILE\"\n");
         Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));

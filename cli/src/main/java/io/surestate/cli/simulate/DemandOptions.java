@@ -2,6 +2,7 @@ package io.surestate.cli.simulate;
 
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.PoolLimits;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.output.OutputFormat;
@@ -71,6 +72,11 @@ final class DemandOptions {
             others.check(jobs.form());
             boolean gpus = !jobs.form().equals(TraceFile.SWF);
             int perNode = nodeProcessors.orElse(gpus ? PlainNodes.GPUS_PER_NODE : 1);
+            Ranges.problem("--procs", queue.procs().orElse(1), 1, PoolLimits.NODES_PER_POOL_MAX)
+                    .or(() -> Ranges.problem("--node-procs", gpus ? perNode : 1, 1, NodeLimits.DEVICES_PER_NODE_MAX))
+                    .ifPresent(problem -> {
+                        throw CliException.usage(problem);
+                    });
             PoolSimulation.run(context, printer, QueueTraces.read(jobs, queue, Optional.empty()), pools, perNode, gpus);
             return;
         }

@@ -67,6 +67,10 @@ final class PoolSimulation {
                         .map(row -> new Resource(row.name(), (writer, json) -> fields(row, json)))
                         .toList(),
                 () -> table(rows) + "  (" + Words.counted(nodes, "node")
+                        + (nodes * nodeProcessors == workload.processors()
+                                ? ""
+                                : " with " + nodes * nodeProcessors + (gpus ? " GPUs" : " processors") + " instead of "
+                                        + workload.processors())
                         + "; waste is powered time without a task; a shutdown takes " + PoolReplay.SHUTDOWN.toSeconds()
                         + " s)\n"
                         + workload.assumptions().stream()

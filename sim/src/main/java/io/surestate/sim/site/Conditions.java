@@ -21,7 +21,7 @@ public record Conditions(
         int maxRunning,
         long deadlineMillis) {
     /** Stands for the first start or the last end of the jobs with a name, and a delay after it. */
-    public record Awaited(String name, boolean start, long delayMillis) {}
+    public record Awaited(String name, boolean start, boolean needsSuccess, long delayMillis) {}
 
     static Conditions from(long millis) {
         return new Conditions(millis, List.of(), List.of(), false, "", 0, 0);

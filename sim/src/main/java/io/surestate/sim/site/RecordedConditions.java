@@ -116,7 +116,7 @@ final class RecordedConditions {
             }
             all.accept(event + delay);
             if (event > fromMillis && event <= latestMillis && replayed.contains(one.job())) {
-                awaited.add(new Conditions.Awaited(one.job(), start, delay));
+                awaited.add(new Conditions.Awaited(one.job(), start, one.kind() == DependencyKind.AFTER_OK, delay));
             } else {
                 fixed.accept(event + delay);
             }

@@ -160,6 +160,9 @@ public final class SiteReplay implements ReplayHooks {
     }
 
     private void finished(ReplayedJob job) {
+        if (job.timedOut() || !job.problem().isEmpty()) {
+            dependents.failed(job.recorded());
+        }
         dependents.ended(job.recorded(), cluster.timeMillis());
         done.add(job);
         progress.done(1);
@@ -186,13 +189,19 @@ public final class SiteReplay implements ReplayHooks {
 
     private void arrive(RecordedJob recorded, int index) {
         unsubmitted.put(index, recorded);
-        dependents.await(recorded.conditions(), () -> {
-            long since = recorded.eligible() < fromMillis ? recorded.eligible() : cluster.timeMillis();
-            array(recorded)
-                    .ifPresentOrElse(
-                            array -> array.add(since, eligible -> submit(recorded, index, eligible)),
-                            () -> submit(recorded, index, since));
-        });
+        dependents.await(
+                recorded.conditions(),
+                () -> {
+                    long since = recorded.eligible() < fromMillis ? recorded.eligible() : cluster.timeMillis();
+                    array(recorded)
+                            .ifPresentOrElse(
+                                    array -> array.add(since, eligible -> submit(recorded, index, eligible)),
+                                    () -> submit(recorded, index, since));
+                },
+                () -> {
+                    unsubmitted.remove(index);
+                    finished(ReplayedJob.notRun(recorded, "a job that it depends on does not succeed"));
+                });
     }
 
     private Optional<ArrayBacklog> array(RecordedJob job) {

@@ -83,10 +83,20 @@ class StatedReplayTest extends LedgerReplayFixture {
         job("lab/short", 1, 1, 10).getStatusBuilder().getStatedBuilder();
         job("lab/long", 1, 1, 100).getStatusBuilder().getStatedBuilder();
         job("lab/stated", 20, 20, 30);
+        Job.Builder next = job("lab/next", 2, 100, 110);
+        next.getSpecBuilder()
+                .setTimeLimitMillis(20 * MINUTE)
+                .getDependenciesBuilder()
+                .addAfterOk("long");
+        Job.Builder cleanUp = job("lab/clean-up", 2, 110, 111);
+        cleanUp.getSpecBuilder()
+                .setTimeLimitMillis(20 * MINUTE)
+                .getDependenciesBuilder()
+                .addAfterAny("next");
 
         Rehearsal rehearsal = rehearse("tenant: {name: lab, limits: {maxTimeLimit: 1h}}");
 
-        assertThat(ids(rehearsal.refused())).containsExactly("lab/stated");
+        assertThat(ids(rehearsal.refused())).containsExactly("lab/next", "lab/stated");
         assertThat(ids(rehearsal.timedOut())).containsExactly("lab/long");
     }
 
