@@ -121,8 +121,10 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
         List<Node> added = IntStream.range(nodes.size(), nodes.size() + more)
                 .mapToObj(number -> copy(model, "added-" + number))
                 .toList();
-        List<ConfigResource> widened =
-                rules.stream().map(rule -> withNodes(rule, model, added)).toList();
+        String names = "added-[" + nodes.size() + "-" + (nodes.size() + more - 1) + "]";
+        List<ConfigResource> widened = rules.stream()
+                .map(rule -> more == 0 ? rule : withNodes(rule, model, names))
+                .toList();
         return new Site(Stream.concat(nodes.stream(), added.stream()).toList(), widened, changes, countsMemory);
     }
 
@@ -145,7 +147,7 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
     }
 
     /** A partition that has the model by its name would not get the copies by itself. */
-    private static ConfigResource withNodes(ConfigResource rule, Node model, List<Node> added) {
+    private static ConfigResource withNodes(ConfigResource rule, Node model, String names) {
         if (rule.getJobclass().getNodesCount() == 0
                 || !model.getSpec()
                         .getJobClassesList()
@@ -153,7 +155,7 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
             return rule;
         }
         ConfigResource.Builder widened = rule.toBuilder();
-        added.forEach(node -> widened.getJobclassBuilder().addNodes(node.getName()));
+        widened.getJobclassBuilder().addNodes(names);
         return widened.build();
     }
 
@@ -174,7 +176,10 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
         return cluster;
     }
 
-    /** Jobs and classes name pools. These have no provider, since the recorded outages say when their nodes were off. */
+    /**
+     * Jobs and classes name pools. These have no provider, since the recorded outages say when their nodes were off.
+     * They skip admission, because added nodes may take one beyond its limit.
+     */
     private void putPools(VirtualCluster cluster) {
         Map<String, NodePool.Builder> pools = new TreeMap<>();
         nodes.forEach(node -> pools.computeIfAbsent(
@@ -183,10 +188,8 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
         pools.remove("");
         pools.values()
                 .forEach(pool -> cluster.apply(Envelope.newBuilder()
-                        .setPutResources(PutResources.newBuilder()
-                                .addResources(admit(
-                                        ResourceKinds.POOL,
-                                        ResourceKinds.POOL.wrap(pool.build()).build())))));
+                        .setPutResources(
+                                PutResources.newBuilder().addResources(ResourceKinds.POOL.wrap(pool.build())))));
     }
 
     /** Runs the action while no quota or limit of a class holds a job back. */

@@ -2,6 +2,7 @@ package io.surestate.sim.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.limits.PoolLimits;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.AttestationState;
 import io.surestate.api.v1.Job;
@@ -194,5 +195,23 @@ jobclass: {name: all, default: true, nodes: [a100, h100]}
         job("speech/urgent", 11, 11, 31);
 
         assertThat(waits()).containsExactly(10L, 10L, 0L);
+    }
+
+    @Test
+    void addedNodesJoinTheirPoolAndPartitionHoweverManyTheyAre() {
+        Node.Builder model = node("h100", "H100").toBuilder();
+        model.getSpecBuilder().setPool("fast").addJobClasses("named");
+        Site site =
+                new Site(List.of(model.build()), objects("jobclass: {name: named, nodes: [h100]}"), List.of(), true);
+
+        assertThat(site.withNodesLike("h100", PoolLimits.NODES_PER_POOL_MAX)
+                        .build()
+                        .state()
+                        .nodes())
+                .hasSize(PoolLimits.NODES_PER_POOL_MAX + 1)
+                .allSatisfy(entry -> {
+                    assertThat(entry.node().getSpec().getPool()).isEqualTo("fast");
+                    assertThat(entry.node().getSpec().getJobClassesList()).containsExactly("named");
+                });
     }
 }
