@@ -22,9 +22,10 @@ class StatedRehearsalTest extends TwoNodeSlurm {
         List<String> printed = run("""
                 rules() { echo "jobclass: {name: batch, default: true, nodes: [n1, n2], $1}"; }
                 rules 'defaultTimeLimit: 2h' | admin ssctl apply -f - >&2
+                echo 'jobclass: {name: high, qos: true}' | admin ssctl apply -f - >&2
                 sbatch -QW -J silent -a 1-2 --wrap true
                 ssctl job run --name updated --hold -- true >&2
-                ssctl job update updated --time 90m >&2
+                ssctl job update updated --time 90m --qos high >&2
                 ssctl job release updated >&2
                 ssctl job wait updated >&2
                 ssctl get job updated -o json >updated.json
@@ -39,6 +40,9 @@ class StatedRehearsalTest extends TwoNodeSlurm {
                 .containsExactly("Refused: 1 job", "  research/updated", "Refused: 1 job", "  research/updated");
         JsonNode updated =
                 new ObjectMapper().readTree(project.resolve("updated.json").toFile());
+        assertThat(updated.at("/status/stated").fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder("qos", "timeLimit");
         assertThat(Instant.parse(updated.at("/status/released").asText()))
                 .isAfter(Instant.parse(updated.at("/created").asText()));
     }

@@ -10,6 +10,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.StatedRequest;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
@@ -56,16 +57,23 @@ record StartConditions(StateTransaction txn, JobPatch changes) {
             SizeChecks.request(txn, edit);
         }
         if (changes.hasJobClass() && edit.status().hasStated()) {
-            edit.status()
-                    .getStatedBuilder()
-                    .setJobClass(JobClasses.named(edit.job().getSpec()))
-                    .setQos(changes.getQos());
+            restate(edit.status().getStatedBuilder(), job.getSpec(), edit.job().getSpec());
         }
         setTimes(edit);
         if (changes.hasDependencies()) {
             setDependencies(edit);
         }
         return edit;
+    }
+
+    /** The leader fills in the class that an update does not name, so only one that changes counts as stated. */
+    private static void restate(StatedRequest.Builder stated, JobSpec before, JobSpec after) {
+        if (!JobClasses.named(after).equals(JobClasses.named(before))) {
+            stated.setJobClass(JobClasses.named(after));
+        }
+        if (!after.getQos().equals(before.getQos())) {
+            stated.setQos(after.getQos());
+        }
     }
 
     private boolean needPendingJob() {
