@@ -33,10 +33,9 @@ record RequestTrace(List<Request> requests) {
     record Request(long millis, long promptTokens, long outputTokens) {}
 
     /** Throws {@link TraceException} for a malformed file. */
-    static RequestTrace read(Path file) throws IOException {
+    static RequestTrace read(Path file, TraceBounds bounds) throws IOException {
         List<Request> requests = new ArrayList<>();
-        try (TraceTable table =
-                TraceTable.open(file, TraceBounds.ordinary(), "timestamp", "contexttokens", "generatedtokens")) {
+        try (TraceTable table = TraceTable.open(file, bounds, "timestamp", "contexttokens", "generatedtokens")) {
             long first = 0;
             long last = 0;
             for (Optional<TraceRow> next = table.next(); next.isPresent(); next = table.next()) {

@@ -1,8 +1,7 @@
 package io.surestate.bench.service;
 
 import io.surestate.bench.harness.IntegerArgument.Positive;
-import io.surestate.sim.trace.TraceException;
-import java.io.IOException;
+import io.surestate.bench.harness.TraceArgument;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,13 +73,7 @@ public final class ServiceReplay implements Callable<Integer> {
     }
 
     private RequestTrace read(Path file) {
-        try {
-            return RequestTrace.read(file);
-        } catch (TraceException malformed) {
-            throw misuse("CSV: " + malformed.getMessage());
-        } catch (IOException unreadable) {
-            throw misuse("CSV: " + file + ": cannot be read (expected: a readable file): " + unreadable.getMessage());
-        }
+        return TraceArgument.read(spec, "CSV", file, RequestTrace::read);
     }
 
     private void compare(Path file, RequestTrace trace) {

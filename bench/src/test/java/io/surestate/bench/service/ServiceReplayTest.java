@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.surestate.sim.trace.TraceBounds;
 import io.surestate.sim.trace.TraceException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,8 @@ class ServiceReplayTest {
     }
 
     private RequestTrace read(String rows) throws IOException {
-        return RequestTrace.read(Files.writeString(directory.resolve("trace.csv"), HEADER + rows));
+        return RequestTrace.read(
+                Files.writeString(directory.resolve("trace.csv"), HEADER + rows), TraceBounds.ordinary());
     }
 
     @Test

@@ -252,6 +252,7 @@ final class GrowthPass {
                     .filter(node -> pools.contains(
                             state.node(node).orElseThrow().node().getSpec().getPool()))
                     .forEach(withheld::add);
+            // The scheduler caches its results by the identity of a scope, so fewer nodes need new scopes.
             scopes.clear();
         }
     }

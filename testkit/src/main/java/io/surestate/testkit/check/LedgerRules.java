@@ -67,6 +67,9 @@ public final class LedgerRules {
 
     private final Set<String> ignoringCordons = new HashSet<>();
 
+    /** Holds the spares that the current entry has released. */
+    private final Set<Allocation> releasedSpares = new HashSet<>();
+
     public BudgetRules budgets() {
         return budgets;
     }
@@ -79,6 +82,7 @@ public final class LedgerRules {
         commands.forEach(command -> kinds.add(command.getCommandCase()));
         TreeSet<String> touched = new TreeSet<>();
         TreeSet<String> made = new TreeSet<>();
+        releasedSpares.clear();
         for (Change change : applied.changes()) {
             followJob(change);
             consumables.follow(change);
@@ -133,18 +137,15 @@ public final class LedgerRules {
     }
 
     /** A gang that restarts in place takes a spare in whichever entry makes that usable, such as one that enlarges a fabric pool. */
-    private boolean takesOwnSpare(String id, AppliedEntry applied) {
+    private boolean takesOwnSpare(String id) {
         Allocation made = live.getOrDefault(id, Allocation.getDefaultInstance());
         return made.hasTask()
-                && applied.changes().stream()
-                        .anyMatch(change -> change instanceof Change.AllocationRemoved spare
-                                && spare.allocation().getReason().startsWith("taken for task")
-                                && spare.allocation()
-                                        .getTask()
+                && releasedSpares.stream()
+                        .anyMatch(spare -> spare.getTask()
                                         .getJobUid()
                                         .equals(made.getTask().getJobUid())
-                                && spare.allocation().getNode().equals(made.getNode())
-                                && spare.allocation().getClaim().equals(made.getClaim()));
+                                && spare.getNode().equals(made.getNode())
+                                && spare.getClaim().equals(made.getClaim()));
     }
 
     private Optional<String> follow(
@@ -220,6 +221,10 @@ public final class LedgerRules {
             return Optional.of("allocation " + id + " was given back, which the ledger does not have");
         }
         usage(gone).count(gone, -1);
+        if (gone.getState() == AllocationState.ALLOCATION_STATE_HELD
+                && gone.getHold().isEmpty()) {
+            releasedSpares.add(gone);
+        }
         boolean taken = gone.getState() == AllocationState.ALLOCATION_STATE_BOUND
                 || gone.getState() == AllocationState.ALLOCATION_STATE_RELEASING;
         boolean proven = kinds.stream().anyMatch(gone.hasTask() ? PROOFS::contains : LET_GO::contains);
@@ -261,7 +266,7 @@ public final class LedgerRules {
                 return problem;
             }
         }
-        unexplained.removeIf(id -> promised(id, kinds) || takesOwnSpare(id, applied));
+        unexplained.removeIf(id -> promised(id, kinds) || takesOwnSpare(id));
         return wrong(unexplained.isEmpty(), "made without a plan: " + unexplained);
     }
 
