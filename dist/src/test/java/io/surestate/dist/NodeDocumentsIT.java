@@ -97,6 +97,7 @@ class NodeDocumentsIT {
                 servers: ["127.0.0.1:%d"]
                 dataDir: %s
                 resources: {cores: "0", memory: 1Gi}
+                domains: [{level: rack, name: r7}]
                 discovery: {plugins: [%s]}
                 """.formatted(
                         name, port, directory.resolve(name), tools.resolve("qpus")));
