@@ -54,6 +54,8 @@ sub start_daemon {
     open STDIN, '<', '/dev/null';
     open STDOUT, '>&', $pipes->[0][0];
     open STDERR, '>&', $pipes->[1][0];
+    # This frees two descriptors for PMI_FD, since sh can redirect only those up to 9.
+    @{$pipes} = ([ \*STDOUT ], [ \*STDERR ]);
     ($daemon, $daemon_directory, @held_by_daemon) = ($$, $directory, $lock, $alive);
     my ($code, $polls) = (Step::Supervisor->new($directory)->run, 0);
     pause(++$polls < SHORT_POLLS ? SHORT_POLL_SECONDS : POLL_SECONDS) while !$directory->is_gone && ready(read => 0, @{$pipes});
