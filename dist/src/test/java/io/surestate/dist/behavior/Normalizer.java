@@ -42,6 +42,7 @@ final class Normalizer {
         }
         return Optional.of(value.replaceAll("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?", "TIME")
                 .replaceAll("[0-9a-f]{16}-[0-9a-f]{6}", "UID")
+                .replaceAll("/runtime-[0-9a-f-]{36}", "/runtime-VERSION")
                 .replaceAll("slurm-\\d+\\.out", "slurm-N.out"));
     }
 }
