@@ -67,7 +67,7 @@ public final class LedgerRules {
 
     private final Set<String> ignoringCordons = new HashSet<>();
 
-    /** Holds the spares that the current entry has released. */
+    /** Holds the spares that the current entry has released for a task. */
     private final Set<Allocation> releasedSpares = new HashSet<>();
 
     public BudgetRules budgets() {
@@ -157,7 +157,7 @@ public final class LedgerRules {
             return put(put.allocation(), index, made);
         } else if (change instanceof Change.AllocationRemoved removed) {
             touched.add(removed.allocation().getNode());
-            return removed(removed.allocation().getId(), kinds);
+            return removed(removed.allocation().getId(), removed.allocation().getReason(), kinds);
         }
         return Optional.empty();
     }
@@ -214,7 +214,7 @@ public final class LedgerRules {
                 || (to == AllocationState.ALLOCATION_STATE_RELEASING && from == AllocationState.ALLOCATION_STATE_BOUND);
     }
 
-    private Optional<String> removed(String id, Set<CommandCase> kinds) {
+    private Optional<String> removed(String id, String reason, Set<CommandCase> kinds) {
         Allocation gone = live.remove(id);
         nominations.remove(id);
         if (gone == null) {
@@ -222,7 +222,8 @@ public final class LedgerRules {
         }
         usage(gone).count(gone, -1);
         if (gone.getState() == AllocationState.ALLOCATION_STATE_HELD
-                && gone.getHold().isEmpty()) {
+                && gone.getHold().isEmpty()
+                && reason.startsWith("taken for task")) {
             releasedSpares.add(gone);
         }
         boolean taken = gone.getState() == AllocationState.ALLOCATION_STATE_BOUND
