@@ -56,18 +56,19 @@ final class TaskRestarts {
         return direct || (leaseOver && outlastsLease(fault));
     }
 
-    /** Simulated tasks write no marks, and no fault is aimed at their nodes. */
+    /** Simulated tasks write no marks, and no fault is aimed at their nodes. An outage of a whole lease explains one restart. */
     private Stream<String> simulated() {
-        if (history.all(Fault.class).stream().anyMatch(this::outlastsLease)) {
-            return Stream.of();
-        }
+        long longOutages =
+                history.all(Fault.class).stream().filter(this::outlastsLease).count();
         Set<String> simulated = history.all(Write.class).stream()
                 .filter(write -> write.operation() == Operation.SIMULATE)
                 .map(Write::name)
                 .collect(Collectors.toSet());
         return history.all(StoredJob.class).stream()
                 .filter(job -> simulated.contains(job.name()))
-                .filter(job -> job.attempt() != 1 || !job.phase().equals("RUNNING"))
+                .filter(job -> longOutages == 0
+                        ? job.attempt() != 1 || !job.phase().equals("RUNNING")
+                        : job.attempt() > 1 + longOutages)
                 .map(job -> "ended or ran again without need: " + job);
     }
 

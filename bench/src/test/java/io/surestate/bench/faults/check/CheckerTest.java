@@ -307,6 +307,17 @@ class CheckerTest {
     }
 
     @Test
+    void aLongOutageExcusesOnlyOneRestartOnSimulatedNodes() {
+        events.add(new Write("c", Operation.SIMULATE, "fleet", "", 4_000, 4_010, new Answer(5, "5-0", "")));
+        events.add(fault("s1", Harm.NONE, 10_000));
+        events.add(new Write("c", Operation.CONFIRM, "x", "", 4_100, 35_000, new Answer(9, "", "OVER")));
+        events.add(new StoredJob("5-0", "fleet", "RUNNING", 2));
+        assertThat(verdict().get(RESTARTS)).isEmpty();
+        events.set(events.size() - 1, new StoredJob("5-0", "fleet", "RUNNING", 3));
+        assertViolated(RESTARTS, "name=fleet");
+    }
+
+    @Test
     void findsReplicasThatDiffer() {
         events.add(new Digests(5, Map.of("s1", "aa", "s2", "ab")));
         assertViolated(RECOVERS, "replicas differ");
