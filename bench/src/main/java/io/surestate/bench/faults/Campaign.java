@@ -99,9 +99,10 @@ public final class Campaign {
 
     private void injectSingly(BooleanSupplier more) {
         Random random = new Random(options.seed());
-        int before;
-        do {
-            before = counted;
+        int withoutEffect = 0;
+        // Some kinds take effect only by chance, such as a port that is blocked in one direction.
+        while (withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX) {
+            int before = counted;
             List<FaultKind> cycle = new ArrayList<>(options.kinds());
             Collections.shuffle(cycle, random);
             cycle.add(0, FaultKinds.NONE);
@@ -111,7 +112,8 @@ public final class Campaign {
                     return;
                 }
             }
-        } while (counted > before);
+            withoutEffect = counted > before ? 0 : withoutEffect + 1;
+        }
     }
 
     private void injectOverlapping(BooleanSupplier more) {
