@@ -185,6 +185,7 @@ final class Faults implements Callable<Integer> {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-Djava.io.tmpdir=" + options.scratch(),
+                "-Dbasedir=" + System.getProperty("basedir", ""),
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.surestate.bench.Benchmarks"));

@@ -89,44 +89,36 @@ public final class Campaign {
                 options.overlap() ? OVERLAP_WRITE_PAUSE_MILLIS : WRITE_PAUSE_MILLIS);
         require(awaitRecovery(WARM_UP), "the clients and tasks did not start");
         BooleanSupplier more = () -> counted < options.faults() && Uptime.millis() < deadline;
-        if (options.overlap()) {
-            injectOverlapping(more);
-        } else {
-            injectSingly(more);
+        Random random = new Random(options.seed());
+        // Some kinds take effect only by chance, such as a port that is blocked in one direction.
+        int withoutEffect = 0;
+        boolean recovered = true;
+        while (recovered && more.getAsBoolean() && withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX) {
+            int before = counted;
+            recovered = options.overlap() ? injectOverlapping(random) : injectEachKind(random, more);
+            withoutEffect = counted > before ? 0 : withoutEffect + 1;
         }
         workload.finish();
+        require(withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX, "no fault took effect in " + withoutEffect + " rounds");
     }
 
-    private void injectSingly(BooleanSupplier more) {
-        Random random = new Random(options.seed());
-        int withoutEffect = 0;
-        // Some kinds take effect only by chance, such as a port that is blocked in one direction.
-        while (withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX) {
-            int before = counted;
-            List<FaultKind> cycle = new ArrayList<>(options.kinds());
-            Collections.shuffle(cycle, random);
-            cycle.add(0, FaultKinds.NONE);
-            for (FaultKind kind : cycle) {
-                Random own = new Random(random.nextLong());
-                if (!more.getAsBoolean() || !run(List.of(PlannedFault.of(kind, leader, own)), own)) {
-                    return;
-                }
-            }
-            withoutEffect = counted > before ? 0 : withoutEffect + 1;
-        }
-    }
-
-    private void injectOverlapping(BooleanSupplier more) {
-        Random random = new Random(options.seed());
-        int withoutEffect = 0;
-        while (more.getAsBoolean() && withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX) {
-            int before = counted;
+    /** Returns whether the cluster recovered. */
+    private boolean injectEachKind(Random random, BooleanSupplier more) {
+        List<FaultKind> cycle = new ArrayList<>(options.kinds());
+        Collections.shuffle(cycle, random);
+        cycle.add(0, FaultKinds.NONE);
+        for (FaultKind kind : cycle) {
             Random own = new Random(random.nextLong());
-            if (!run(PlannedFault.overlapping(own.nextInt(3) == 0 ? 2 : 3, options.kinds(), leader, own), own)) {
-                return;
+            if (more.getAsBoolean() && !run(List.of(PlannedFault.of(kind, leader, own)), own)) {
+                return false;
             }
-            withoutEffect = counted > before ? 0 : withoutEffect + 1;
         }
+        return true;
+    }
+
+    private boolean injectOverlapping(Random random) {
+        Random own = new Random(random.nextLong());
+        return run(PlannedFault.overlapping(own.nextInt(3) == 0 ? 2 : 3, options.kinds(), leader, own), own);
     }
 
     /** Returns whether the cluster recovered. */

@@ -58,8 +58,11 @@ final class TaskRestarts {
 
     /** Simulated tasks write no marks, and no fault is aimed at their nodes. An outage of a whole lease explains one restart. */
     private Stream<String> simulated() {
-        long longOutages =
-                history.all(Fault.class).stream().filter(this::outlastsLease).count();
+        long longOutages = history.all(Fault.class).stream()
+                .filter(this::outlastsLease)
+                .map(Fault::injected)
+                .distinct()
+                .count();
         Set<String> simulated = history.all(Write.class).stream()
                 .filter(write -> write.operation() == Operation.SIMULATE)
                 .map(Write::name)
