@@ -112,6 +112,7 @@ public final class ServerCore {
                 views, clock, new Proposals(commit, at.leaderLoop()), readIndex, at.leaderLoop(), at.monotonicNanos());
         agents = new AgentHub(
                 leading,
+                log::currentTerm,
                 changedNodes,
                 () -> at.notLeader().apply(log),
                 at.self(),

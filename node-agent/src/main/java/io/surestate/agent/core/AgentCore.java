@@ -66,6 +66,7 @@ public final class AgentCore implements AgentLink.Events {
     private long guardedDeadlineMillis = -1;
     private long changesUntilMillis = Long.MIN_VALUE;
     private long lastStream;
+    private long heartbeatMillis = NodeLimits.HEARTBEAT_MILLIS_DEFAULT;
     private int failures;
     private int hintsFollowed;
     private boolean watchdogAlive;
@@ -161,6 +162,8 @@ public final class AgentCore implements AgentLink.Events {
                 LOG.warn("Registration timed out after {} ms", timeout);
                 timeouts.observe(timeout);
                 giveUp(registering.stream(), nowMillis);
+            } else {
+                beatWhileRegistering(registering, nowMillis);
             }
         } else if (session instanceof Serving serving) {
             serve(serving, nowMillis);
@@ -171,7 +174,7 @@ public final class AgentCore implements AgentLink.Events {
         long stream = ++lastStream;
         List<TaskReport> inventory = reconciler.reports();
         NodeSnapshot now = snapshot.get();
-        session = new Registering(stream, nowMillis, inventory, now);
+        session = new Registering(stream, nowMillis, inventory, now, nowMillis);
         reportedTelemetry = 0;
         link.open(stream, this);
         Hello.Builder hello = identity.hello()
@@ -185,8 +188,21 @@ public final class AgentCore implements AgentLink.Events {
         link.send(stream, AgentMessage.newBuilder().setHello(hello).build());
     }
 
+    /** Keeps a lease from expiring while the registration waits. These heartbeats are fewer, since the leader is busy. */
+    private void beatWhileRegistering(Registering registering, long nowMillis) {
+        if (nowMillis >= registering.nextHeartbeatMillis() && watchdogAlive && lease.valid(nowMillis)) {
+            link.send(
+                    registering.stream(),
+                    AgentMessage.newBuilder()
+                            .setHeartbeat(newHeartbeat(nowMillis))
+                            .build());
+            lease.awaitNoAnswer();
+            session = registering.beaten(nowMillis + heartbeatMillis * NodeLimits.HEARTBEATS_MISSED_MAX);
+        }
+    }
+
     private void serve(Serving serving, long nowMillis) {
-        long timeout = timeouts.heartbeatMillis(serving.heartbeatMillis());
+        long timeout = timeouts.heartbeatMillis(heartbeatMillis);
         if (nowMillis - lease.oldestUnansweredMillis(nowMillis) >= timeout) {
             LOG.warn("No heartbeat acknowledged for {} ms, reconnecting", timeout);
             timeouts.observe(timeout);
@@ -215,12 +231,17 @@ public final class AgentCore implements AgentLink.Events {
                         AgentMessage.newBuilder().setReport(report).build()));
     }
 
-    private void beat(Serving serving, long nowMillis) {
+    private Heartbeat.Builder newHeartbeat(long nowMillis) {
         Heartbeat.Builder heartbeat = Heartbeat.newBuilder()
                 .setSequence(lease.sent(nowMillis))
                 .addAllWaits(runner.waits())
                 .addAllQuiet(progress.quiet(nowMillis));
         runner.report(heartbeat);
+        return heartbeat;
+    }
+
+    private void beat(Serving serving, long nowMillis) {
+        Heartbeat.Builder heartbeat = newHeartbeat(nowMillis);
         telemetry.get().filter(sample -> sample.number() != reportedTelemetry).ifPresent(sample -> {
             heartbeat
                     .setTelemetry(sample.telemetry())
@@ -234,7 +255,7 @@ public final class AgentCore implements AgentLink.Events {
         link.send(
                 serving.stream(),
                 AgentMessage.newBuilder().setHeartbeat(heartbeat).build());
-        session = serving.beaten(nowMillis + serving.heartbeatMillis());
+        session = serving.beaten(nowMillis + heartbeatMillis);
     }
 
     private boolean mayLaunch(DesiredTask task) {
@@ -275,8 +296,16 @@ public final class AgentCore implements AgentLink.Events {
 
     @Override
     public void message(long stream, ServerMessage message, long nowMillis) {
-        if (session instanceof Registering registering && registering.stream() == stream && message.hasWelcome()) {
-            welcomed(registering, message.getWelcome(), nowMillis);
+        if (session instanceof Registering registering && registering.stream() == stream) {
+            if (message.hasWelcome()) {
+                welcomed(registering, message.getWelcome(), nowMillis);
+            } else if (message.hasHeartbeatAck()) {
+                lease.acknowledged(
+                        message.getHeartbeatAck().getSequence(),
+                        message.getHeartbeatAck().getLeaseMillis());
+                // The leader is alive, so the agent keeps its place in the queue for longer.
+                timeouts.observe(nowMillis - registering.sinceMillis());
+            }
         } else if (session instanceof Serving serving && serving.stream() == stream) {
             switch (message.getBodyCase()) {
                 case HEARTBEAT_ACK -> renew(message.getHeartbeatAck(), nowMillis);
@@ -295,19 +324,14 @@ public final class AgentCore implements AgentLink.Events {
                 identity.nodeName(),
                 welcome.getEpoch(),
                 welcome.getLeaderId());
-        long heartbeat =
+        heartbeatMillis =
                 welcome.getHeartbeatMillis() > 0 ? welcome.getHeartbeatMillis() : NodeLimits.HEARTBEAT_MILLIS_DEFAULT;
         timeouts.observe(nowMillis - registering.sinceMillis());
         failures = 0;
         hintsFollowed = 0;
         reports.registered(welcome.getEpoch(), registering.inventory(), registering.snapshot());
         session = new Serving(
-                registering.stream(),
-                welcome.getEpoch(),
-                registering.snapshot(),
-                heartbeat,
-                nowMillis,
-                Optional.empty());
+                registering.stream(), welcome.getEpoch(), registering.snapshot(), nowMillis, Optional.empty());
     }
 
     private void renew(HeartbeatAck ack, long nowMillis) {

@@ -15,6 +15,7 @@ final class Lease {
     private final TreeMap<Long, Long> sentMillis = new TreeMap<>();
     private long deadlineMillis;
     private long lastSequence;
+    private long lastUnawaited;
 
     Lease(long deadlineMillis) {
         this.deadlineMillis = deadlineMillis;
@@ -46,9 +47,14 @@ final class Lease {
         }
     }
 
+    /** A leader may ignore the heartbeats so far, so none of them counts as unanswered. An answer still renews the lease. */
+    void awaitNoAnswer() {
+        lastUnawaited = lastSequence;
+    }
+
     /** Moment at which the oldest heartbeat without an answer was sent, or {@code otherwise}. */
     long oldestUnansweredMillis(long otherwise) {
-        Map.Entry<Long, Long> first = sentMillis.firstEntry();
+        Map.Entry<Long, Long> first = sentMillis.higherEntry(lastUnawaited);
         return first == null ? otherwise : first.getValue();
     }
 

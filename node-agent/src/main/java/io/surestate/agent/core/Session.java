@@ -11,8 +11,13 @@ sealed interface Session {
     record Idle(long openMillis) implements Session {}
 
     /** A hello was sent at {@code sinceMillis} with {@code inventory} of {@code snapshot}; no welcome yet. */
-    record Registering(long stream, long sinceMillis, List<TaskReport> inventory, NodeSnapshot snapshot)
-            implements Session {}
+    record Registering(
+            long stream, long sinceMillis, List<TaskReport> inventory, NodeSnapshot snapshot, long nextHeartbeatMillis)
+            implements Session {
+        Registering beaten(long next) {
+            return new Registering(stream, sinceMillis, inventory, snapshot, next);
+        }
+    }
 
     /**
      * The leader registered this node.
@@ -21,23 +26,18 @@ sealed interface Session {
      * @param desired newest desired state of this stream, once one arrived
      */
     record Serving(
-            long stream,
-            long epoch,
-            NodeSnapshot snapshot,
-            long heartbeatMillis,
-            long nextHeartbeatMillis,
-            Optional<DesiredState> desired)
+            long stream, long epoch, NodeSnapshot snapshot, long nextHeartbeatMillis, Optional<DesiredState> desired)
             implements Session {
         Serving beaten(long next) {
-            return new Serving(stream, epoch, snapshot, heartbeatMillis, next, desired);
+            return new Serving(stream, epoch, snapshot, next, desired);
         }
 
         Serving seeing(NodeSnapshot now) {
-            return new Serving(stream, epoch, now, heartbeatMillis, nextHeartbeatMillis, desired);
+            return new Serving(stream, epoch, now, nextHeartbeatMillis, desired);
         }
 
         Serving with(DesiredState newer) {
-            return new Serving(stream, epoch, snapshot, heartbeatMillis, nextHeartbeatMillis, Optional.of(newer));
+            return new Serving(stream, epoch, snapshot, nextHeartbeatMillis, Optional.of(newer));
         }
     }
 }

@@ -475,6 +475,46 @@ class AgentCoreTest {
     }
 
     @Test
+    void tasksOutliveARegistrationThatTakesLongerThanTheLease() {
+        loseLeaderWithARunningTask();
+        passAcknowledgingHeartbeats(LEASE + 5_000);
+        assertThat(state("a-1")).isEqualTo(TaskState.TASK_STATE_RUNNING);
+        assertThat(link.hellos()).hasSize(2);
+    }
+
+    @Test
+    void aLeaderThatRenewsTheLeaseButNeverRegistersTheNodeIsGivenUp() {
+        loseLeaderWithARunningTask();
+        passAcknowledgingHeartbeats(AgentLimits.HELLO_MILLIS_MAX * AgentLimits.TIMEOUT_STRETCH_MAX + 1_000);
+        assertThat(link.closedAsFailed).hasSize(1);
+    }
+
+    @Test
+    void heartbeatsThatALeaderIgnoredBeforeItsWelcomeCauseNoTimeout() {
+        loseLeaderWithARunningTask();
+        pass(2_000);
+        welcome(10);
+        pass(4_500);
+        assertThat(link.closedAsFailed).isEmpty();
+    }
+
+    @Test
+    void aRegistrationRenewsNoLeaseWithoutTheWatchdog() {
+        loseLeaderWithARunningTask();
+        watchdog.alive = false;
+        link.sent.clear();
+        pass(5_000);
+        assertThat(link.heartbeats()).isEmpty();
+    }
+
+    private void loseLeaderWithARunningTask() {
+        lease(9);
+        desire(Tasks.shell(1, "x"));
+        pass(300);
+        core.closed(link.stream, notLeader("other:7400"), now);
+    }
+
+    @Test
     void timeoutsShrinkAgainOnceTheLeaderAnswersPromptly() {
         pass(AgentLimits.HELLO_MILLIS_MAX + AgentLimits.AGENT_RECONNECT_MILLIS_MAX);
         lease(9);

@@ -3,6 +3,7 @@ package io.surestate.testkit.sim;
 import io.surestate.agent.core.AgentLink.Events;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.ErrorDetail;
+import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.session.AgentHub;
@@ -24,6 +25,7 @@ final class SimStream {
     private final Events events;
     private final SimWorld world;
     private final AgentLink serverEnd = new ServerEnd();
+    private Hello hello = Hello.getDefaultInstance();
     private boolean broken;
     private long lastToServerMillis;
     private long lastToAgentMillis;
@@ -75,8 +77,15 @@ final class SimStream {
 
     private void handle(AgentHub hub, AgentMessage message) {
         switch (message.getBodyCase()) {
-            case HELLO -> hub.hello(serverEnd, message.getHello());
-            case HEARTBEAT -> hub.heartbeat(serverEnd, message.getHeartbeat());
+            case HELLO -> {
+                hello = message.getHello();
+                hub.hello(serverEnd, hello);
+            }
+            case HEARTBEAT -> {
+                hub.renewWhileRegistering(
+                        serverEnd, hello, message.getHeartbeat().getSequence());
+                hub.heartbeat(serverEnd, message.getHeartbeat());
+            }
             case REPORT -> hub.report(serverEnd, message.getReport());
             case EVIDENCE ->
                 throw new IllegalArgumentException("agent message: evidence (expected: none in a simulation)");

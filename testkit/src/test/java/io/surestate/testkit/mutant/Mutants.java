@@ -94,6 +94,12 @@ final class Mutants {
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
                                 "boolean withheld = false;"))),
                 new Mutant(
+                        "the lease of a suspected node is renewed while it registers",
+                        1,
+                        List.of(
+                                server("subsystem.node.session.LeaseGrants", "term.suspected().add(node);", ""),
+                                server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
+                new Mutant(
                         "a node is given up before its lease ends",
                         2,
                         List.of(core("node.Leases", "                + meta.getSettings().getLeaseMillis()\n", ""))),

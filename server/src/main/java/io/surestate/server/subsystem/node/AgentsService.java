@@ -7,6 +7,7 @@ import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.ExecOutput;
 import io.surestate.api.v1.ExecRequest;
+import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.OutputChunk;
 import io.surestate.api.v1.SendOutputResponse;
@@ -21,6 +22,7 @@ import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.server.subsystem.node.session.AgentLink;
+import java.util.Optional;
 
 /** The Agents gRPC service: hands each stream's messages to the hub on the leader loop. Followers refuse agents. */
 public final class AgentsService extends AgentsGrpc.AgentsImplBase {
@@ -73,10 +75,10 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
         };
     }
 
-    private void handle(AgentLink link, AgentMessage message) {
+    private void handle(WireLink link, AgentMessage message) {
         switch (message.getBodyCase()) {
             case HELLO -> hello(link, message.getHello());
-            case HEARTBEAT -> hub.onLoop(() -> hub.heartbeat(link, message.getHeartbeat()));
+            case HEARTBEAT -> heartbeat(link, message.getHeartbeat());
             case REPORT -> hub.onLoop(() -> hub.report(link, message.getReport()));
             case EVIDENCE -> hub.onLoop(() -> hub.evidence(link, message.getEvidence()));
             case BODY_NOT_SET -> {
@@ -85,12 +87,18 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
         }
     }
 
-    /** Heartbeats and reports count only for the session that an accepted hello opened. */
-    private void hello(AgentLink link, Hello received) {
+    /** Heartbeats and reports count only for the node of an authorized hello. */
+    private void hello(WireLink link, Hello received) {
         Authorizer.nodeRefusal(received.getNodeName()).ifPresentOrElse(link::refuse, () -> {
             Hello hello = jobTokenKeys.take(received);
+            link.hello = Optional.of(hello);
             hub.onLoop(() -> hub.hello(link, hello));
         });
+    }
+
+    private void heartbeat(WireLink link, Heartbeat heartbeat) {
+        link.hello.ifPresent(hello -> hub.renewWhileRegistering(link, hello, heartbeat.getSequence()));
+        hub.onLoop(() -> hub.heartbeat(link, heartbeat));
     }
 
     @Override
@@ -110,6 +118,7 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
         private final ConnectedAgents.Exchange exchange;
         private boolean ended;
         private volatile boolean closed;
+        private volatile Optional<Hello> hello = Optional.empty();
 
         WireLink(ServerCallStreamObserver<ServerMessage> out, ConnectedAgents.Exchange exchange) {
             this.exchange = exchange;

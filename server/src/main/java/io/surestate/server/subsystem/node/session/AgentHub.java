@@ -4,6 +4,7 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AttestationEvidence;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Heartbeat;
+import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.OutputRequest;
@@ -22,13 +23,10 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.replication.commit.CommandOutcome;
-import io.surestate.server.replication.log.ReadIndexRounds;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
-import io.surestate.statemachine.node.Leases;
-import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -63,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #report} becomes a log command, and is acknowledged only after it was applied. A closed stream proves nothing:
  * {@code FailureDetector} goes by missed heartbeats alone.
  *
- * <p>Everything here happens on the leader loop.
+ * <p>Everything but {@link #renewWhileRegistering} happens on the leader loop.
  */
 public final class AgentHub implements Controller {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -73,14 +71,14 @@ public final class AgentHub implements Controller {
     private final Views views;
     private final ClusterClock clock;
     private final Proposals proposals;
-    private final ReadIndexRounds readIndex;
+    private final LeaseGrants leases;
     private final Executor loop;
     private final LongSupplier monotonicNanos;
     private final Supplier<Refused> notLeader;
     private final DesiredStateUpdates desiredStates;
     private final String self;
     private final Map<String, AgentSession> sessions = new HashMap<>();
-    private final IdentityHashMap<AgentLink, AgentSession> byLink = new IdentityHashMap<>();
+    private final Map<AgentLink, AgentSession> byLink = Collections.synchronizedMap(new IdentityHashMap<>());
     /** When each node was last heard of in this term; outlives the stream. */
     private final Map<String, Long> heardNanos = new HashMap<>();
     /** Nodes with a suspicion proposal in flight. */
@@ -105,12 +103,14 @@ public final class AgentHub implements Controller {
     private record Beat(AgentSession session, long sequence) {}
 
     /**
+     * @param currentTerm is the term of this server at this very moment
      * @param notLeader the error for agents when this server does not lead
      * @param self this server's id
      * @param bufferedBytesMax of desired states that agents have not read yet
      */
     public AgentHub(
             ControllerContext context,
+            LongSupplier currentTerm,
             ChangedNodes changed,
             Supplier<Refused> notLeader,
             String self,
@@ -118,7 +118,7 @@ public final class AgentHub implements Controller {
         this.views = context.views();
         this.clock = context.clock();
         this.proposals = context.proposals();
-        this.readIndex = context.readIndex();
+        this.leases = new LeaseGrants(context, currentTerm);
         this.loop = context.loop();
         this.monotonicNanos = context.monotonicNanos();
         this.telemetry = new TelemetryCache(monotonicNanos);
@@ -141,6 +141,7 @@ public final class AgentHub implements Controller {
     @Override
     public void begin(long term) {
         leading = true;
+        leases.begin(term);
         followHeartbeatSetting();
         beganNanos = monotonicNanos.getAsLong();
         desiredStates.begin();
@@ -182,6 +183,7 @@ public final class AgentHub implements Controller {
     /** From now on the node's lease is not renewed: the state will say so only once the suspicion is applied here. */
     void suspicionProposed(String node) {
         suspicions.add(node);
+        leases.suspicionProposed(node);
         Optional.ofNullable(sessions.get(node)).ifPresent(AgentSession::withholdLease);
     }
 
@@ -308,6 +310,26 @@ public final class AgentHub implements Controller {
                 .build());
     }
 
+    /**
+     * Answers a heartbeat that arrives before its stream has a session, from any thread. After a failover all agents register at
+     * once, so a lease that waited for the log or for the leader loop could expire on a healthy node.
+     */
+    public void renewWhileRegistering(AgentLink link, Hello hello, long sequence) {
+        if (byLink.containsKey(link) || !leases.isRegisteredAndUnsuspected(hello)) {
+            return;
+        }
+        leases.confirmLeadership().thenAccept(leads -> {
+            if (leads && leases.isRegisteredAndUnsuspected(hello)) {
+                link.send(ServerMessage.newBuilder()
+                        .setHeartbeatAck(HeartbeatAck.newBuilder()
+                                .setSequence(sequence)
+                                .setLeaseMillis(leases.millis())
+                                .setFeatureLevel(views.newest().state().meta().getFeatureLevel()))
+                        .build());
+            }
+        });
+    }
+
     public void heartbeat(AgentLink link, Heartbeat heartbeat) {
         Optional<AgentSession> found = of(link);
         if (found.isEmpty()) {
@@ -351,11 +373,10 @@ public final class AgentHub implements Controller {
         List<Beat> confirmed = List.copyOf(beats);
         beats.clear();
         long term = proposals.term();
-        readIndex
-                .next()
-                .whenCompleteAsync(
-                        (index, failure) -> {
-                            if (failure == null && term == proposals.term()) {
+        leases.confirmLeadership()
+                .thenAcceptAsync(
+                        leads -> {
+                            if (leads && term == proposals.term()) {
                                 confirmed.forEach(this::renew);
                             }
                         },
@@ -384,17 +405,12 @@ public final class AgentHub implements Controller {
         boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;
         session.acknowledgeHeartbeat(
                 sequence,
-                withheld ? 0 : leaseMillis(),
+                withheld ? 0 : leases.millis(),
                 views.newest().state().meta().getFeatureLevel(),
                 telemetry.quiet().orders(session.node()));
         if (withheld && session.beginClearing()) {
             clear(session);
         }
-    }
-
-    private long leaseMillis() {
-        ClusterState state = views.newest().state();
-        return Leases.grantMillis(state.meta(), clock.millis()) - ResourceKinds.SETTINGS.pendingReductionMillis(state);
     }
 
     private void clear(AgentSession session) {

@@ -150,6 +150,64 @@ class AgentHubTest {
     }
 
     @Test
+    void aDeposedLeaderRenewsNoLeaseWithTheReadIndexOfItsSuccessor() {
+        Heard link = register("n1", "a");
+        server.log().followUnannounced(2, "s2");
+        beat(link);
+        assertThat(link.leases()).isEmpty();
+        assertThat(leasesWhileRegistering(LoneServer.hello("n1", "a", 4))).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderRenewsALeaseWithoutWaitingForTheRegistrationOrTheLeaderLoop() {
+        register("n1", "a");
+        Hello hello = LoneServer.hello("n1", "a", 4);
+        server.log().lead(2);
+        assertThat(leasesWhileRegistering(hello))
+                .as("before earlier terms are applied")
+                .isEmpty();
+        server.settle();
+        assertThat(leasesWhileRegistering(hello)).containsExactly(LoneServer.LEASE_MILLIS);
+        server.log().confirmReads(false);
+        assertThat(leasesWhileRegistering(hello)).isEmpty();
+    }
+
+    @Test
+    void onlyTheAgentProcessInTheLedgerGetsALeaseWhileItRegisters() {
+        register("n1", "a");
+        Hello hello = LoneServer.hello("n1", "a", 4);
+        assertThat(List.of(
+                        hello.toBuilder().setNodeName("n2"),
+                        hello.toBuilder().setNodeId("other"),
+                        hello.toBuilder().setBootId("other"),
+                        hello.toBuilder().setIncarnation("b")))
+                .allSatisfy(other ->
+                        assertThat(leasesWhileRegistering(other.build())).isEmpty());
+    }
+
+    @Test
+    void aSuspectedNodeGetsNoLeaseWhileItRegisters() {
+        register("n1", "a");
+        Hello hello = LoneServer.hello("n1", "a", 4);
+        server.log().hold();
+        server.advance(2 * SILENCE_MILLIS);
+        assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_READY);
+        assertThat(leasesWhileRegistering(hello))
+                .as("once the suspicion is proposed")
+                .isEmpty();
+        server.log().release();
+        server.log().lead(2);
+        server.settle();
+        assertThat(leasesWhileRegistering(hello)).as("in the next term").isEmpty();
+    }
+
+    private List<Long> leasesWhileRegistering(Hello hello) {
+        Heard link = new Heard();
+        hub.renewWhileRegistering(link, hello, 1);
+        return link.leases();
+    }
+
+    @Test
     void heartbeatsOfManyAgentsShareAConfirmedRound() {
         List<Heard> links =
                 IntStream.range(0, 8).mapToObj(n -> register("n" + n, "a")).toList();

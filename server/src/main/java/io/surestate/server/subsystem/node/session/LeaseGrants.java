@@ -1,0 +1,72 @@
+package io.surestate.server.subsystem.node.session;
+
+import io.surestate.api.v1.Hello;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.statemachine.node.Leases;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/** Decides whether this server may grant a lease, and of what length. Thread-safe. */
+final class LeaseGrants {
+    private final ControllerContext context;
+    private final LongSupplier currentTerm;
+
+    /** This is the last term in which the controllers began. */
+    private volatile Term term = new Term(Long.MIN_VALUE, Set.of());
+
+    /** @param suspected keeps its nodes, because a suspicion whose proposal failed may yet be committed */
+    private record Term(long number, Set<String> suspected) {}
+
+    LeaseGrants(ControllerContext context, LongSupplier currentTerm) {
+        this.context = context;
+        this.currentTerm = currentTerm;
+    }
+
+    void begin(long number) {
+        term = new Term(number, ConcurrentHashMap.newKeySet());
+    }
+
+    /** This must precede the proposal. */
+    void suspicionProposed(String node) {
+        term.suspected().add(node);
+    }
+
+    /**
+     * Completes with whether a quorum has confirmed, after this call, that this server still leads. A read index alone does not show
+     * that, since a follower gets one too, and the leader loop may not have heard of a new term yet.
+     */
+    CompletableFuture<Boolean> confirmLeadership() {
+        long number = term.number();
+        return context.readIndex()
+                .next()
+                .handle((index, failure) -> failure == null && currentTerm.getAsLong() == number);
+    }
+
+    /** Returns whether the ledger has this very agent process as a ready node, of which no suspicion can be in flight. */
+    boolean isRegisteredAndUnsuspected(Hello hello) {
+        return !term.suspected().contains(hello.getNodeName())
+                && state().node(hello.getNodeName())
+                        .filter(NodeEntry::ready)
+                        .map(NodeEntry::node)
+                        .filter(node -> node.getId().equals(hello.getNodeId())
+                                && node.getStatus().getBootId().equals(hello.getBootId())
+                                && node.getStatus().getIncarnation().equals(hello.getIncarnation()))
+                        .isPresent();
+    }
+
+    /** Returns the length of a lease that is renewed now. */
+    long millis() {
+        ClusterState state = state();
+        return Leases.grantMillis(state.meta(), context.clock().millis())
+                - ResourceKinds.SETTINGS.pendingReductionMillis(state);
+    }
+
+    private ClusterState state() {
+        return context.views().newest().state();
+    }
+}
