@@ -4,7 +4,6 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AttestationEvidence;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Heartbeat;
-import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.OutputRequest;
@@ -315,19 +314,9 @@ public final class AgentHub implements Controller {
      * once, so a lease that waited for the log or for the leader loop could expire on a healthy node.
      */
     public void renewWhileRegistering(AgentLink link, Hello hello, long sequence) {
-        if (byLink.containsKey(link) || !leases.isRegisteredAndUnsuspected(hello)) {
-            return;
+        if (!byLink.containsKey(link)) {
+            leases.renewWithoutSession(link, hello, sequence);
         }
-        leases.confirmLeadership().thenAccept(leads -> {
-            if (leads && leases.isRegisteredAndUnsuspected(hello)) {
-                link.send(ServerMessage.newBuilder()
-                        .setHeartbeatAck(HeartbeatAck.newBuilder()
-                                .setSequence(sequence)
-                                .setLeaseMillis(leases.millis())
-                                .setFeatureLevel(views.newest().state().meta().getFeatureLevel()))
-                        .build());
-            }
-        });
     }
 
     public void heartbeat(AgentLink link, Heartbeat heartbeat) {

@@ -1,6 +1,8 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.Hello;
+import io.surestate.api.v1.ServerMessage;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.statemachine.node.Leases;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -47,8 +49,25 @@ final class LeaseGrants {
                 .handle((index, failure) -> failure == null && currentTerm.getAsLong() == number);
     }
 
+    /** Acknowledges the heartbeat if it may renew the lease, and otherwise ignores it. */
+    void renewWithoutSession(AgentLink link, Hello hello, long sequence) {
+        if (!isRegisteredAndUnsuspected(hello)) {
+            return;
+        }
+        confirmLeadership().thenAccept(leads -> {
+            if (leads && isRegisteredAndUnsuspected(hello)) {
+                link.send(ServerMessage.newBuilder()
+                        .setHeartbeatAck(HeartbeatAck.newBuilder()
+                                .setSequence(sequence)
+                                .setLeaseMillis(millis())
+                                .setFeatureLevel(state().meta().getFeatureLevel()))
+                        .build());
+            }
+        });
+    }
+
     /** Returns whether the ledger has this very agent process as a ready node, of which no suspicion can be in flight. */
-    boolean isRegisteredAndUnsuspected(Hello hello) {
+    private boolean isRegisteredAndUnsuspected(Hello hello) {
         return !term.suspected().contains(hello.getNodeName())
                 && state().node(hello.getNodeName())
                         .filter(NodeEntry::ready)
