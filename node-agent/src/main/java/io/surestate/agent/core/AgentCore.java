@@ -197,7 +197,7 @@ public final class AgentCore implements AgentLink.Events {
                             .setHeartbeat(newHeartbeat(nowMillis))
                             .build());
             lease.awaitNoAnswer();
-            session = registering.beaten(nowMillis + heartbeatMillis * NodeLimits.HEARTBEATS_MISSED_MAX);
+            session = registering.beaten(nowMillis + heartbeatMillis * (NodeLimits.HEARTBEATS_MISSED_MAX - 1));
         }
     }
 

@@ -10,6 +10,7 @@ import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.stage.TaskRunner;
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
@@ -505,6 +506,14 @@ class AgentCoreTest {
         link.sent.clear();
         pass(5_000);
         assertThat(link.heartbeats()).isEmpty();
+    }
+
+    @Test
+    void aRegisteringAgentIsNeverSilentForAsLongAsTheShortestLease() {
+        loseLeaderWithARunningTask();
+        link.sent.clear();
+        pass(NodeLimits.HEARTBEATS_MISSED_MAX * 1_000L);
+        assertThat(link.heartbeats()).hasSize(2);
     }
 
     private void loseLeaderWithARunningTask() {

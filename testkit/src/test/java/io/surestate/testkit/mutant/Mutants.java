@@ -97,7 +97,7 @@ final class Mutants {
                         "the lease of a suspected node is renewed while it registers",
                         1,
                         List.of(
-                                server("subsystem.node.session.LeaseGrants", "term.suspected().add(node);", ""),
+                                server("subsystem.node.session.LeaseGrants", "term.excluded().add(node);", ""),
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
                         "a node is given up before its lease ends",

@@ -85,6 +85,8 @@ public final class AgentHub implements Controller {
 
     /** Nodes that are not ready and whose registration is in flight: the state may show it before its answer arrives. */
     private final Set<String> joining = new HashSet<>();
+    /** These streams have a registration in flight. */
+    private final IdentityHashMap<AgentLink, Hello> registering = new IdentityHashMap<>();
     /** Heartbeats for which no read-index round has begun. */
     private final List<Beat> beats = new ArrayList<>();
 
@@ -174,6 +176,7 @@ public final class AgentHub implements Controller {
         heardNanos.clear();
         suspicions.clear();
         joining.clear();
+        registering.clear();
         beats.clear();
         telemetry.forget();
         refusedAgents.forget();
@@ -220,8 +223,10 @@ public final class AgentHub implements Controller {
                 .isEmpty()) {
             joining.add(hello.getNodeName());
         }
+        registering.put(link, hello);
         proposals.propose(command, (outcome, failure) -> {
             joining.remove(hello.getNodeName());
+            registering.remove(link);
             registered(link, hello, outcome, failure);
         });
     }
@@ -275,6 +280,7 @@ public final class AgentHub implements Controller {
             return;
         }
         if (committed.outcome().hasRejected()) {
+            leases.registrationRejected(hello);
             refuse(link, hello, refused(committed));
             return;
         }
@@ -322,6 +328,9 @@ public final class AgentHub implements Controller {
     public void heartbeat(AgentLink link, Heartbeat heartbeat) {
         Optional<AgentSession> found = of(link);
         if (found.isEmpty()) {
+            Optional.ofNullable(registering.get(link))
+                    .filter(leases::mayRenewWithoutSession)
+                    .ifPresent(hello -> recordContact(hello.getNodeName()));
             return;
         }
         AgentSession session = found.get();
@@ -332,21 +341,7 @@ public final class AgentHub implements Controller {
             drop(session, refused);
             return;
         }
-        telemetry.recordWaits(session.node(), heartbeat.getWaitsList());
-        telemetry
-                .quiet()
-                .recordReport(
-                        session.node(), heartbeat.getQuietList(), settings().getHeartbeatMillis());
-        telemetry
-                .probes()
-                .recordReport(
-                        session.node(), heartbeat.getProbesList(), settings().getHeartbeatMillis());
-        if (heartbeat.hasTelemetry()) {
-            telemetry.recordTelemetry(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
-            telemetry.recordCaps(session.node(), heartbeat.getCapsList());
-            telemetry.recordImages(session.node(), heartbeat.getImages());
-            telemetry.recordClock(session.node(), heartbeat.getWallMillis(), clock.wallMillis());
-        }
+        telemetry.recordHeartbeat(session.node(), heartbeat, settings().getHeartbeatMillis(), clock.wallMillis());
         beats.add(new Beat(session, heartbeat.getSequence()));
         confirmBeats();
     }
@@ -412,7 +407,7 @@ public final class AgentHub implements Controller {
                     .map(NodeEntry::ready)
                     .orElse(false);
             if (failure == null && ready) {
-                session.allowLease();
+                session.cleared();
             } else {
                 session.clearingFailed();
             }

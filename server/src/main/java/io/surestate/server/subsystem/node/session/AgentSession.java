@@ -34,6 +34,9 @@ final class AgentSession {
 
     private boolean clearing;
 
+    /** A suspicion was proposed after the last clearance, and so follows it in the log. */
+    private boolean suspectedAgain;
+
     AgentSession(AgentLink link, Hello hello, long epoch) {
         this.link = link;
         this.hello = hello;
@@ -66,18 +69,22 @@ final class AgentSession {
 
     void withholdLease() {
         leaseWithheld = true;
+        suspectedAgain = true;
     }
 
-    void allowLease() {
-        leaseWithheld = false;
+    void cleared() {
+        leaseWithheld = suspectedAgain;
         clearing = false;
     }
 
     /** Whether a clearance may be proposed now; only one is on its way at a time. */
     boolean beginClearing() {
-        boolean first = !clearing;
+        if (clearing) {
+            return false;
+        }
         clearing = true;
-        return first;
+        suspectedAgain = false;
+        return true;
     }
 
     void clearingFailed() {

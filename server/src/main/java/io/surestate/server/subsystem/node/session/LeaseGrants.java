@@ -21,8 +21,8 @@ final class LeaseGrants {
     /** This is the last term in which the controllers began. */
     private volatile Term term = new Term(Long.MIN_VALUE, Set.of());
 
-    /** @param suspected keeps its nodes, because a suspicion whose proposal failed may yet be committed */
-    private record Term(long number, Set<String> suspected) {}
+    /** @param excluded has the nodes that need a session for a lease; they stay, since a proposal that failed may yet be committed */
+    private record Term(long number, Set<String> excluded) {}
 
     LeaseGrants(ControllerContext context, LongSupplier currentTerm) {
         this.context = context;
@@ -35,7 +35,14 @@ final class LeaseGrants {
 
     /** This must precede the proposal. */
     void suspicionProposed(String node) {
-        term.suspected().add(node);
+        term.excluded().add(node);
+    }
+
+    /** An agent that cannot register must not keep its node ready by trying. */
+    void registrationRejected(Hello hello) {
+        if (mayRenewWithoutSession(hello)) {
+            term.excluded().add(hello.getNodeName());
+        }
     }
 
     /**
@@ -51,11 +58,11 @@ final class LeaseGrants {
 
     /** Acknowledges the heartbeat if it may renew the lease, and otherwise ignores it. */
     void renewWithoutSession(AgentLink link, Hello hello, long sequence) {
-        if (!isRegisteredAndUnsuspected(hello)) {
+        if (!mayRenewWithoutSession(hello)) {
             return;
         }
         confirmLeadership().thenAccept(leads -> {
-            if (leads && isRegisteredAndUnsuspected(hello)) {
+            if (leads && mayRenewWithoutSession(hello)) {
                 link.send(ServerMessage.newBuilder()
                         .setHeartbeatAck(HeartbeatAck.newBuilder()
                                 .setSequence(sequence)
@@ -67,8 +74,8 @@ final class LeaseGrants {
     }
 
     /** Returns whether the ledger has this very agent process as a ready node, of which no suspicion can be in flight. */
-    private boolean isRegisteredAndUnsuspected(Hello hello) {
-        return !term.suspected().contains(hello.getNodeName())
+    boolean mayRenewWithoutSession(Hello hello) {
+        return !term.excluded().contains(hello.getNodeName())
                 && state().node(hello.getNodeName())
                         .filter(NodeEntry::ready)
                         .map(NodeEntry::node)

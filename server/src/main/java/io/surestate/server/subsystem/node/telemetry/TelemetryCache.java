@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.node.telemetry;
 
 import io.surestate.api.v1.EnforcedCap;
+import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
@@ -47,6 +48,19 @@ public final class TelemetryCache implements NodeSignals {
         this.monotonicNanos = monotonicNanos;
         this.quiet = new QuietTasks(monotonicNanos);
         this.probes = new ProbeResults(monotonicNanos);
+    }
+
+    /** Records all that a heartbeat says about its node. */
+    public void recordHeartbeat(String node, Heartbeat heartbeat, long intervalMillis, long wallMillis) {
+        recordWaits(node, heartbeat.getWaitsList());
+        quiet().recordReport(node, heartbeat.getQuietList(), intervalMillis);
+        probes().recordReport(node, heartbeat.getProbesList(), intervalMillis);
+        if (heartbeat.hasTelemetry()) {
+            recordTelemetry(node, heartbeat.getTelemetry(), heartbeat.getUsageList());
+            recordCaps(node, heartbeat.getCapsList());
+            recordImages(node, heartbeat.getImages());
+            recordClock(node, heartbeat.getWallMillis(), wallMillis);
+        }
     }
 
     public ProbeResults probes() {

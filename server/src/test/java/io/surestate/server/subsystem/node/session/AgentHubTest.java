@@ -201,6 +201,59 @@ class AgentHubTest {
         assertThat(leasesWhileRegistering(hello)).as("in the next term").isEmpty();
     }
 
+    @Test
+    void heartbeatsKeepANodeWhoseRegistrationWaitsFromBeingSuspected() {
+        hub.closed(register("n1", "a"));
+        server.log().hold();
+        Heard waiting = register("n1", "a");
+        for (int round = 0; round < 5; round++) {
+            beat(waiting);
+            server.advance(2 * LoneServer.HEARTBEAT_MILLIS);
+        }
+        assertThat(leasesWhileRegistering(LoneServer.hello("n1", "a", 4))).containsExactly(LoneServer.LEASE_MILLIS);
+    }
+
+    @Test
+    void aNodeWhoseRegistrationsAreRejectedIsSuspectedDespiteItsHeartbeats() {
+        hub.closed(register("n1", "a"));
+        for (int round = 0; round < 6; round++) {
+            Heard link = new Heard();
+            hub.hello(
+                    link,
+                    LoneServer.hello("n1", "a", 4).toBuilder()
+                            .setClusterId("other")
+                            .build());
+            beat(link);
+            server.advance(LoneServer.HEARTBEAT_MILLIS);
+        }
+        assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_SUSPECTED);
+    }
+
+    @Test
+    void theLateAnswerToAClearanceDoesNotCancelANewerSuspicion() {
+        Heard link = register("n1", "a");
+        server.advance(2 * SILENCE_MILLIS);
+        server.log().hold();
+        beat(link);
+        server.advance(SILENCE_MILLIS);
+        server.pass(LoneServer.HEARTBEAT_MILLIS / 2);
+        server.log().release();
+        server.log().hold();
+        server.applyAheadOfAnswers();
+        server.settle();
+        assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_READY);
+        assertThat(server.log().proposed())
+                .flatExtracting(LogEntry::getCommandsList)
+                .filteredOn(Envelope::hasSuspectNode)
+                .hasSize(2);
+        beat(link);
+        assertThat(link.leases()).containsExactly(0L, 0L);
+        server.log().release();
+        server.settle();
+        beat(link);
+        assertThat(link.leases()).endsWith(LoneServer.LEASE_MILLIS);
+    }
+
     private List<Long> leasesWhileRegistering(Hello hello) {
         Heard link = new Heard();
         hub.renewWhileRegistering(link, hello, 1);
