@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Compares the start delays of a periodic tenant with and without pre-allocation and preemption. */
@@ -99,7 +100,8 @@ final class PeriodicSimulation {
                 IntStream.range(0, log.size()).mapToLong(log::requested).max().orElse(0);
         if (workload.processors() > processorsMax || Math.max(span, longest) > LOG_SECONDS_MAX) {
             throw CliException.usage("--workload: too large for " + option + " (expected: at most " + processorsMax
-                    + " processors and 20 years)");
+                    + " processors and 20 years; it has " + workload.processors() + " processors and "
+                    + TimeUnit.SECONDS.toDays(Math.max(span, longest)) + " days)");
         }
     }
 

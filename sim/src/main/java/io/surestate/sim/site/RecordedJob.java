@@ -42,7 +42,7 @@ public record RecordedJob(
     public record Request(
             long timeLimit,
             int nodes,
-            long cpus,
+            double cpus,
             long memoryBytes,
             long gpus,
             boolean keepsWork,
@@ -52,7 +52,7 @@ public record RecordedJob(
         /** Those that need certain nodes go first, and then the largest, since the others fit into what they leave. */
         static final Comparator<Request> HARDEST_FIRST = Comparator.comparing(Request::isSelective)
                 .thenComparingLong(Request::gpus)
-                .thenComparingLong(Request::cpus)
+                .thenComparingDouble(Request::cpus)
                 .reversed();
 
         private boolean isSelective() {

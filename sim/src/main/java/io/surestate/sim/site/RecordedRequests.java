@@ -74,7 +74,7 @@ public final class RecordedRequests {
         return new RecordedJob.Request(
                 given.getTimeLimitMillis(),
                 given.getGroups(0).getCount(),
-                (millicores + 999) / 1_000,
+                millicores / 1e3,
                 memory,
                 devices,
                 JobTypes.isService(job) || given.hasCheckpoint() || given.hasSavesState(),

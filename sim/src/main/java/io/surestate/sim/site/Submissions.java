@@ -101,7 +101,7 @@ final class Submissions {
             group.getTopologyBuilder().setSpread("node");
         }
         Resources.Builder share = group.getResourcesBuilder()
-                .setCpuMillicores(1_000 * each(request.cpus(), request))
+                .setCpuMillicores(1_000 * each(Math.round(request.cpus()), request))
                 .setMemoryBytes(countsMemory ? each(request.memoryBytes() >> 20, request) << 20 : 0);
         if (request.gpus() > 0) {
             share.addDevicesBuilder()

@@ -58,6 +58,26 @@ class StatedReplayTest extends LedgerReplayFixture {
     }
 
     @Test
+    void aTenthOfACoreCountsAsATenthInTheUtilization() {
+        Job.Builder job = job("lab/small", 1, 1, 100);
+        List<Double> used = Stream.of(1_000, 100)
+                .map(millicores -> {
+                    job.getSpecBuilder()
+                            .getGroupsBuilder(0)
+                            .getResourcesBuilder()
+                            .setCpuMillicores(millicores);
+                    return Rehearsal.of(recording(), site(), site(), Progress.unseen())
+                            .effects()
+                            .get(0)
+                            .today()
+                            .recorded()
+                            .cpuUtilization();
+                })
+                .toList();
+        assertThat(used.get(1) / used.get(0)).isBetween(0.099, 0.101);
+    }
+
+    @Test
     void elementsThatAreStillQueuedTakeAddedNodes() {
         sweep(1, 0).getStatusBuilder().clearFinishedMillis().getArrayBuilder().setQueued("1-3");
         job("speech/late", 5, 11, 21);
