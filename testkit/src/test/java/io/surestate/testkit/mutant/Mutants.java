@@ -70,38 +70,38 @@ final class Mutants {
                                         .ifPresent(place -> txn.release(place, reason));"""))),
                 new Mutant(
                         "a named place that is evicted is free at once",
-                        2,
+                        3,
                         List.of(core(
                                 "ledger.Evictor",
                                 "txn.move(allocation, AllocationState.ALLOCATION_STATE_RELEASING, \"evicted: \" + reason);",
                                 "txn.release(allocation, \"evicted: \" + reason);"))),
                 new Mutant(
                         "nominations wait for one more change",
-                        3,
+                        2,
                         List.of(core(
                                 "ledger.DerivedChanges",
                                 "Nominations.settle(txn, freed);",
                                 "Nominations.settle(txn, changed);"))),
                 new Mutant(
                         "commands about an earlier epoch of a node are taken",
-                        3,
+                        6,
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
                         "the lease of a suspected node is renewed",
-                        6,
+                        1,
                         List.of(server(
                                 "subsystem.node.session.AgentHub",
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
                                 "boolean withheld = false;"))),
                 new Mutant(
                         "the lease of a suspected node is renewed while it registers",
-                        1,
+                        2,
                         List.of(
                                 server("subsystem.node.session.LeaseGrants", "term.excluded().add(node);", ""),
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
                         "a node is given up before its lease ends",
-                        2,
+                        1,
                         List.of(core("node.Leases", "                + meta.getSettings().getLeaseMillis()\n", ""))),
                 new Mutant(
                         "an agent starts tasks without a lease",
@@ -109,7 +109,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        50,
+                        78,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
@@ -123,7 +123,7 @@ final class Mutants {
                                 "if (view.revision() < 0) {"))),
                 new Mutant(
                         "a watch of a tenant looks for new jobs in the old state",
-                        7,
+                        2,
                         List.of(NOTIFIES_BEFORE_PUBLISHING)),
                 new Mutant(
                         "an agent is sent the old tasks and never the new ones",
@@ -140,7 +140,7 @@ final class Mutants {
                                         "if (resend.intervalMillis() < 0) {"))),
                 new Mutant(
                         "new work is placed on cordoned nodes",
-                        3,
+                        2,
                         List.of(
                                 core("state.NodeEntry", "return ready() && !cordoned() &&", "return ready() &&"),
                                 core(
@@ -159,7 +159,7 @@ final class Mutants {
                                         "nominated ? node.capacity() : node.free()"))),
                 new Mutant(
                         "a hold never ends by itself",
-                        3,
+                        2,
                         List.of(core(
                                 "ledger.Holds",
                                 "expire(txn, hold);\n            } else {",
