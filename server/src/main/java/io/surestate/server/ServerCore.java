@@ -109,10 +109,15 @@ public final class ServerCore {
         commit = new GroupCommit(
                 log, clock, () -> views.newest().state().meta(), at.memory().pendingCommands());
         leading = new ControllerContext(
-                views, clock, new Proposals(commit, at.leaderLoop()), readIndex, at.leaderLoop(), at.monotonicNanos());
+                views,
+                clock,
+                new Proposals(commit, at.leaderLoop()),
+                readIndex,
+                log::currentTerm,
+                at.leaderLoop(),
+                at.monotonicNanos());
         agents = new AgentHub(
                 leading,
-                log::currentTerm,
                 changedNodes,
                 () -> at.notLeader().apply(log),
                 at.self(),

@@ -38,7 +38,7 @@ class ControllerManagerTest {
                 new GroupCommit(log, clock, ClusterMeta.newBuilder().setClusterId("c")::build, Long.MAX_VALUE),
                 Runnable::run);
         return new ControllerManager(
-                new ControllerContext(views, clock, proposals, rounds, Runnable::run, () -> 0),
+                new ControllerContext(views, clock, proposals, rounds, () -> 1, Runnable::run, () -> 0),
                 List.of(all),
                 faults::add);
     }

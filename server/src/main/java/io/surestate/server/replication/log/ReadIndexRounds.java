@@ -1,6 +1,8 @@
 package io.surestate.server.replication.log;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,5 +53,16 @@ public final class ReadIndexRounds {
                 served.completeExceptionally(failure);
             }
         });
+    }
+
+    /**
+     * Completes once a round has shown that this server, which was elected in the term, still leads, and fails otherwise. A read index
+     * alone does not show that, since a follower gets one too.
+     */
+    public static CompletableFuture<Void> confirmLeadership(
+            CompletableFuture<Long> round, long term, LongSupplier currentTerm) {
+        return round.thenCompose(index -> currentTerm.getAsLong() == term
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(ProposalFailedException.notLeader(Optional.empty())));
     }
 }

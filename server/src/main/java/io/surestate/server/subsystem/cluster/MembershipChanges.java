@@ -14,7 +14,9 @@ import io.surestate.api.v1.ServerRole;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
+import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.Membership;
+import io.surestate.server.replication.log.ReadIndexRounds;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.replication.log.Voter;
 import java.util.List;
@@ -52,7 +54,8 @@ public final class MembershipChanges {
     CompletableFuture<AddServerResponse> add(AddServerRequest request) {
         String address = request.getClientAddress();
         Problems.require(Names.hostPortProblem("clientAddress", address));
-        if (!leader.leading()) {
+        Leadership leadership = log.leadership();
+        if (!leadership.leading()) {
             return leader.unary(ClusterGrpc.getAddServerMethod(), request);
         }
         return registry.ask(address)
@@ -71,12 +74,12 @@ public final class MembershipChanges {
                             "server: " + address
                                     + " does not answer (expected: surestated --join runs there, and its client port is reached from here)");
                 })
-                .thenCompose(answer -> admit(address, answer))
+                .thenCompose(answer -> admit(address, answer, leadership.term()))
                 .thenApply(server ->
                         AddServerResponse.newBuilder().setServer(server).build());
     }
 
-    private CompletableFuture<Server> admit(String address, ListServersResponse answer) {
+    private CompletableFuture<Server> admit(String address, ListServersResponse answer, long term) {
         Server candidate = answer.getServers(0);
         if (!answer.getClusterId().equals(registry.clusterId())) {
             throw illegal("server: " + address + " is set up for cluster " + answer.getClusterId() + " (expected: "
@@ -103,19 +106,20 @@ public final class MembershipChanges {
                 if (!isVoter) {
                     throw notAVoter(address, candidate.getRole());
                 }
-                yield confirmed(candidate);
+                yield confirmed(candidate, term);
             }
         };
     }
 
     /** Reports a change as done only if no leader can undo it, since the operator may next empty a disk. */
-    private <T> CompletableFuture<T> confirmed(T answer) {
+    private <T> CompletableFuture<T> confirmed(T answer, long term) {
         if (!membership.isCommitted()) {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "servers: a change is not committed yet (expected: a quorum of the old and of the new voters)");
         }
-        return log.readIndex().thenApply(leads -> answer);
+        return ReadIndexRounds.confirmLeadership(log.readIndex(), term, log::currentTerm)
+                .thenApply(leads -> answer);
     }
 
     /** A server added by a leader that failed just then may be ahead of this one; it will catch up soon. */
@@ -175,7 +179,8 @@ public final class MembershipChanges {
     }
 
     CompletableFuture<RemoveServerResponse> remove(RemoveServerRequest request) {
-        if (!leader.leading()) {
+        Leadership leadership = log.leadership();
+        if (!leadership.leading()) {
             return leader.unary(ClusterGrpc.getRemoveServerMethod(), request);
         }
         String removedId = request.getServerId();
@@ -184,7 +189,7 @@ public final class MembershipChanges {
                 .filter(id -> !id.equals(removedId))
                 .toList();
         if (staying.size() == log.voters().size()) {
-            return confirmed(voting(staying));
+            return confirmed(voting(staying), leadership.term());
         }
         Set<String> reachable = log.reachable();
         List<String> healthy = staying.stream().filter(reachable::contains).toList();

@@ -258,6 +258,20 @@ class PoolControllerTest extends PoolFixture {
     }
 
     @Test
+    void aDeposedLeaderThatGetsAReadIndexFromItsSuccessorCallsNothing() {
+        pool(pool -> pool.setMinimum(1));
+        cluster.server.log().confirmReads(false);
+        pass(15);
+        assertThat(phase("n1")).isEqualTo(PoolPhase.POOL_PHASE_STARTING);
+
+        cluster.server.log().followUnannounced(2, "s2");
+        cluster.server.log().confirmReads(true);
+        pass(15);
+
+        assertThat(provider.added).isEmpty();
+    }
+
+    @Test
     void aJobThatArrivesWhileItsNodePowersOffWaitsUntilEarlierCallsAreOver() {
         pool(pool -> pool.setMaximum(1));
         cluster.submit("first", nodes(1));

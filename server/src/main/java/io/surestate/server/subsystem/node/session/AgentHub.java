@@ -104,14 +104,12 @@ public final class AgentHub implements Controller {
     private record Beat(AgentSession session, long sequence) {}
 
     /**
-     * @param currentTerm is the term of this server at this very moment
      * @param notLeader the error for agents when this server does not lead
      * @param self this server's id
      * @param bufferedBytesMax of desired states that agents have not read yet
      */
     public AgentHub(
             ControllerContext context,
-            LongSupplier currentTerm,
             ChangedNodes changed,
             Supplier<Refused> notLeader,
             String self,
@@ -119,7 +117,7 @@ public final class AgentHub implements Controller {
         this.views = context.views();
         this.clock = context.clock();
         this.proposals = context.proposals();
-        this.leases = new LeaseGrants(context, currentTerm);
+        this.leases = new LeaseGrants(context);
         this.loop = context.loop();
         this.monotonicNanos = context.monotonicNanos();
         this.telemetry = new TelemetryCache(monotonicNanos);

@@ -11,12 +11,10 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 /** Decides whether this server may grant a lease, and of what length. Thread-safe. */
 final class LeaseGrants {
     private final ControllerContext context;
-    private final LongSupplier currentTerm;
 
     /** This is the last term in which the controllers began. */
     private volatile Term term = new Term(Long.MIN_VALUE, Set.of());
@@ -24,9 +22,8 @@ final class LeaseGrants {
     /** @param excluded has the nodes that need a session for a lease; they stay, since a proposal that failed may yet be committed */
     private record Term(long number, Set<String> excluded) {}
 
-    LeaseGrants(ControllerContext context, LongSupplier currentTerm) {
+    LeaseGrants(ControllerContext context) {
         this.context = context;
-        this.currentTerm = currentTerm;
     }
 
     void begin(long number) {
@@ -45,15 +42,9 @@ final class LeaseGrants {
         }
     }
 
-    /**
-     * Completes with whether a quorum has confirmed, after this call, that this server still leads. A read index alone does not show
-     * that, since a follower gets one too, and the leader loop may not have heard of a new term yet.
-     */
+    /** Completes with whether a quorum has confirmed, after this call, that this server still leads. */
     CompletableFuture<Boolean> confirmLeadership() {
-        long number = term.number();
-        return context.readIndex()
-                .next()
-                .handle((index, failure) -> failure == null && currentTerm.getAsLong() == number);
+        return context.confirmLeadership(term.number()).handle((leads, failure) -> failure == null);
     }
 
     /** Acknowledges the heartbeat if it may renew the lease, and otherwise ignores it. */
