@@ -12,7 +12,7 @@ my $START_LOCKS = 4;
 my @arguments = @ARGV;
 my ($home, $work) = (__FILE__ =~ s{/lib/[^/]*\z}{}r, $ENV{SURESTATE_HOSTFILE} =~ s{/[^/]+/[^/]+\z}{}r);
 my ($slots, $start_path) = map { "$work/.surestate-batch/$_" } 'slots', 'start-' . $$ % $START_LOCKS;
-my ($ticket, $life, $owner, $start_lock);
+my ($ticket, $life, $owner, $start_lock, $slot_file);
 my %inherited = map { $_ => $SIG{$_} // 'DEFAULT' } qw(PIPE QUIT TTIN XFSZ);
 
 # The client ignores these signals, which the next program must not inherit.
@@ -29,9 +29,9 @@ sub connect_in {
     return connect($new, pack 'S Z108', $AF_UNIX, '/proc/self/fd/' . fileno($parent) . "/$name") ? $new : undef;
 }
 
-# Lets the next program inherit the lock of the ticket and the connection to the agent, and returns their descriptors.
+# Lets the next program inherit the locks and the connection to the agent, and returns their descriptors.
 sub keep_across_exec {
-    return map { fcntl($_, $F_SETFD, 0) && fileno $_ } $life // (), $owner // ();
+    return map { fcntl($_, $F_SETFD, 0) && fileno $_ } $life // (), $owner // (), $slot_file // ();
 }
 
 sub release_start_lock {
@@ -78,10 +78,22 @@ sub resume {
 }
 
 # The layout is that of struct flock. The kernel releases the lock however srun ends.
+sub set_lock {
+    my ($file, @type_and_range) = @_;
+    return fcntl $file, $F_SETLK, my $lock = pack 's x6 q q x8', @type_and_range;
+}
+
+# Tries the ranges until so many have succeeded, and returns the positions of those among them.
+sub lock_slots {
+    my ($type, $wanted, @ranges) = @_;
+    $slot_file or open $slot_file, '+<', $slots or return;
+    return join "\n", grep { $wanted && set_lock($slot_file, $type, split ' ', $ranges[$_]) && $wanted-- } keys @ranges;
+}
+
 sub take_ticket {
     open $life, '>>', "$work/.surestate-sruns" or die "srun: $work/.surestate-sruns: $!\n";
     for (1 .. $SILENT_RETRIES) {
-        return if fcntl $life, $F_SETLK, my $range = pack 's s x4 q q x8', $F_WRLCK, 0, $ticket = int rand $TICKET_MAX, 1;
+        return if set_lock($life, $F_WRLCK, $ticket = int rand $TICKET_MAX, 1);
     }
     die "srun: $work/.surestate-sruns: $!\n";
 }
@@ -89,7 +101,9 @@ sub take_ticket {
 # Returns the agent's answer, also if it restarts meanwhile. What follows the answer "queued" is for the shell to read.
 sub ask_owner {
     my ($request) = @_;
-    for (my $retries = 1; -d $slots && -S "$work/.surestate-owner"; $retries++) {
+    # A step that starts over takes its locks anew.
+    undef $slot_file;
+    for (my $retries = 1; -e $slots && -S "$work/.surestate-owner"; $retries++) {
         my $answer = '';
         send $owner, "$ticket $request\n", $MSG_NOSIGNAL if $owner ||= connect_in($work, '.surestate-owner');
         1 while $owner && $answer !~ /\n\z/ && sysread $owner, $answer, length $answer ? 65536 : length $QUEUED, length $answer;
@@ -122,6 +136,7 @@ sub plan_step {
 }
 
 sub become_jvm {
+    undef $slot_file;
     keep_across_exec();
     $ENV{SURESTATE_SRUN_TICKET} = $ticket // '';
     exec '/bin/sh', "$home/bin/ssctl", qw(slurm srun), @arguments or die "srun: $home/bin/ssctl: $!\n";
@@ -131,7 +146,7 @@ if (defined $ENV{SRUN_RESUMES}) {
     resume();
 } else {
     # See the Java class LockedSlots.
-    become_jvm() if !-S "$work/.surestate-owner" || !mkdir($slots) && !-d $slots;
+    become_jvm() if !-S "$work/.surestate-owner";
     take_ticket();
     # The agent counts its connections for the job's memory allowance.
     $owner = connect_in($work, '.surestate-owner');

@@ -46,6 +46,13 @@ class LocalStepIT {
             queue() { "$@" <&0 & await grep -qx sh /proc/$!/comm; }
             """;
 
+    /** This locks a byte of the file of slots while a command runs, as an srun up to 0.6.0 does. MixedStepsTest has the real ones. */
+    private static final String RELEASED_LOCK = """
+            locking() { perl -e 'open F, "+<", ".surestate-batch/slots"; fcntl F, 6, $_ = pack "s x6 q q x8", 1, shift, 1 or exit 1; system @ARGV' "$@"; }
+            hold() { locking $1 sh -c 'touch held; until test -e go; do sleep 0.02; done' & await test -e held; }
+            gpu=$((1 + (1 << 20)))
+            """;
+
     @TempDir
     static Path sockets;
 
@@ -95,7 +102,7 @@ class LocalStepIT {
     private CompletableFuture<Boolean> reap(StepOwner.Question question, boolean reported) {
         StepOwner.Remains remains = (StepOwner.Remains) question;
         return CompletableFuture.supplyAsync(
-                () -> run("$SURESTATE_SCRIPTS/surestate-step reap main.0." + remains.step())
+                () -> run("$SURESTATE_SCRIPTS/surestate-step reap main.00." + remains.step())
                                 .exit()
                         == StepProtocol.REAPED);
     }
@@ -113,6 +120,8 @@ class LocalStepIT {
         owner.add(new TaskDirectory(root), List.of("n1"));
         Files.createDirectory(directory.resolve(".surestate"));
         Files.createDirectory(directory.resolve(".surestate-batch"));
+        Files.createSymbolicLink(
+                directory.resolve(".surestate-batch/slots"), Path.of("..", StepProtocol.SHARED_SLOTS_FILE));
         allocate("n1 slots=1\n", "host1", "2");
         Map<String, String> variables = new HashMap<>(Map.of(
                 "SURESTATE_HOSTFILE", directory + "/.surestate/hostfile",
@@ -321,11 +330,41 @@ class LocalStepIT {
         assertThat(run(script).output().strip()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, 7 8", "'', 0 1", "x, 0 1", "9999999999, 0 1"})
+    void stepsShareTheirNumbersWithSrunsOfEarlierReleases(String counter, String expected) {
+        assertThat(
+                        run("printf '%s' >.surestate-batch/slots; echo $(srun printenv SLURM_STEPID; cat .surestate-batch/slots)"
+                                        .formatted(counter))
+                                .output()
+                                .strip())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStepLocksItsSlotsAndAvoidsThoseOfEarlierReleases(boolean ownJvm) throws IOException {
+        Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n2\n2\n\n");
+
+        assertThat(run((ownJvm ? WITH_JVM : "") + RELEASED_LOCK + """
+                export CUDA_VISIBLE_DEVICES=a,b gpu; export -f locking
+                show='echo $CUDA_VISIBLE_DEVICES $(for byte in 0 1 2 $gpu $((gpu + 1)); do locking $byte echo free || echo locked; done)'
+                srun --gpus=1 bash -c "$show"
+                hold $gpu
+                srun --gpus=1 bash -c "$show"
+                srun --gpus=2 -I true 2>/dev/null || echo busy
+                srun --gpus=2 --overlap echo overlaps
+                srun --gpus=2 ls go 2>said & await test -s said; touch go; wait
+                """).output().lines())
+                .containsExactly(
+                        "a free locked free locked free", "b free locked free locked locked", "busy", "overlaps", "go");
+    }
+
     @Test
-    void anSrunOfAnEarlierReleaseKeepsTheWholeJobOnItsLocks() {
-        assertThat(run("printf 7 >.surestate-batch/slots; srun printenv SLURM_STEPID")
+    void anImmediateStepIsNotRefusedWhileAnEarlierReleaseTakesANumber() {
+        assertThat(run(RELEASED_LOCK + "hold 0; srun -I ls go & await grep -qs wait ../steps/journal; touch go; wait")
                         .output())
-                .isEqualTo("7\n");
+                .isEqualTo("go\n");
     }
 
     @Test

@@ -99,8 +99,14 @@ public final class StepProtocol {
     public static final String SLOT_WAIT_MESSAGE =
             "srun: waiting for CPUs or GPUs that other steps use; --overlap shares them";
 
-    /** In the file of slots, each node has so many bytes for its CPUs, and then as many for its GPUs. */
-    public static final long SLOTS_PER_KIND = 1 << 20;
+    /** The agent makes this file in the task's own directory, and {@link #SLOTS_FILE} is a link to it. */
+    public static final String SHARED_SLOTS_FILE = ".surestate-slots";
+
+    /**
+     * This precedes the task's index in the id of a step that the agent owns. An srun up to 0.6.0 thus neither takes nor deletes the
+     * directory of such a step, and keeps its own.
+     */
+    public static final String OWNED_INDEX_PREFIX = "0";
     /** This variable tells ssctl for how many milliseconds its step has already waited in a queue of the agent's srun. */
     public static final String WAITED_VARIABLE = "SURESTATE_SRUN_WAITED_MILLIS";
 

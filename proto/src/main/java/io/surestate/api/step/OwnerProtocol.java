@@ -1,5 +1,6 @@
 package io.surestate.api.step;
 
+import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +50,11 @@ public final class OwnerProtocol {
     private static final int ADDRESS_BYTES_MAX = 100;
 
     private OwnerProtocol() {}
+
+    /** Returns the id of a step that the agent of this task owns, which names its directory on each node. */
+    public static String stepId(String group, String index, int number) {
+        return group + "." + StepProtocol.OWNED_INDEX_PREFIX + index + "." + number;
+    }
 
     /** Binds or connects a socket. */
     public interface AddressUse {

@@ -58,7 +58,8 @@ record FirstNodeSlots(
                         .toList());
         return Slots.ofAgent(srun)
                 .take(new StepDemand(true, demand.leastNumber(), List.of(same)), seconds)
-                .map(own -> new StepGrant(own.number(), nodes, own.unfinished()));
+                .map(own -> new StepGrant(
+                        own.number(), nodes, own.unfinished(), granted.get().locks()));
     }
 
     private String await(String request) {

@@ -2,6 +2,7 @@ package io.surestate.slurm.step;
 
 import io.surestate.api.JobNumbers;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.step.OwnerProtocol;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.command.Caller;
 import io.surestate.command.CliException;
@@ -153,13 +154,17 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                 .build();
     }
 
-    /** Returns the id of a step of this node's srun, which names its directory on each node. */
+    /** Returns the id of a step that no agent owns, which names its directory on each node. */
     String stepId(int number) {
         return variable("SURESTATE_GROUP") + "." + variable("SURESTATE_INDEX") + "." + number;
     }
 
-    Path stepDirectory(int number) {
-        return state.resolve(StepProtocol.STEP_DIRECTORY_PREFIX + stepId(number));
+    String ownedStepId(int number) {
+        return OwnerProtocol.stepId(variable("SURESTATE_GROUP"), variable("SURESTATE_INDEX"), number);
+    }
+
+    Path stepDirectory(String id) {
+        return state.resolve(StepProtocol.STEP_DIRECTORY_PREFIX + id);
     }
 
     /** Returns the time between SIGTERM and SIGKILL. */

@@ -70,6 +70,11 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
     }
 
     @Override
+    public void printNotice(String line) {
+        context.err().println(line);
+    }
+
+    @Override
     public boolean contains(Path file, int bytesMax, Pattern pattern) {
         try {
             return pattern.matcher(new String(context.caller().read(file, bytesMax), StandardCharsets.ISO_8859_1))

@@ -6,157 +6,34 @@ import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.OwnerProtocol;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
-import io.surestate.command.CliContext;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Takes slots in a job whose agent or ssctl was older than 0.7.0 at its start, as the other sruns of that job do. Each slot is one byte
- * of a file, which srun locks. Not thread-safe.
- */
-final class LockedSlots implements Slots, AutoCloseable {
-    private static final long PER_KIND = StepProtocol.SLOTS_PER_KIND;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(StepProtocol.SLOT_POLL_MILLIS);
-    private static final int NUMBER_DIGITS = 10;
-
-    private final CliContext context;
-    private final JobAllocation job;
-    private final FileChannel file;
-    private final List<FileLock> held = new ArrayList<>();
-
-    LockedSlots(CliContext context, JobAllocation job) throws IOException {
-        this.context = context;
-        this.job = job;
-        this.file = FileChannel.open(
-                job.state().resolve(StepProtocol.SLOTS_FILE),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE);
-    }
-
-    /** The first srun of a job decides this. One that asks the agent makes a directory in the file's place, which no older srun can lock. */
+/** Takes slots in a job whose agent was older than 0.7.0 at its start, as the other sruns of that job do. */
+record LockedSlots(JobAllocation job, SlotFile file, SlotSearch search) implements Slots {
     static boolean areUsedBy(JobAllocation job) {
-        Path slots = job.state().resolve(StepProtocol.SLOTS_FILE);
-        return !Files.exists(job.state().resolveSibling(OwnerProtocol.SOCKET))
-                || !(slots.toFile().mkdir() || Files.isDirectory(slots));
+        return !Files.exists(job.state().resolveSibling(OwnerProtocol.SOCKET));
     }
 
     @Override
     public Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException {
-        for (long polls = pollsInQueue(); ; polls++) {
-            Optional<StepGrant> grant = tryTake(demand);
-            if (grant.isPresent()
-                    || (seconds.isPresent() && POLL_INTERVAL.multipliedBy(polls).toSeconds() >= seconds.get())) {
-                return grant;
-            }
-            if (polls == StepProtocol.SLOT_SILENT_POLLS) {
-                context.err().println(StepProtocol.SLOT_WAIT_MESSAGE);
-            }
-            context.pause().sleep(POLL_INTERVAL);
-        }
-    }
-
-    /** Returns the polls that would have fit into the step's wait before this JVM. It is one more if that wait was announced. */
-    private long pollsInQueue() {
-        String millis = job.variable(StepProtocol.WAITED_VARIABLE);
-        long polls = millis.matches("[0-9]{1,18}") ? Long.parseLong(millis) / StepProtocol.SLOT_POLL_MILLIS : 0;
-        return polls == StepProtocol.SLOT_SILENT_POLLS ? polls + 1 : polls;
-    }
-
-    private Optional<StepGrant> tryTake(StepDemand demand) throws IOException {
-        FileLock turn = file.lock(0, 1, false);
-        try {
-            Optional<List<NodeSlots>> nodes = demand.place(this::lockNode);
-            if (nodes.isEmpty()) {
-                releaseFrom(0);
-                return Optional.empty();
-            }
-            return Optional.of(new StepGrant(claimNumber(demand.leastNumber()), nodes.get(), runningSteps(job)));
-        } finally {
-            turn.release();
-        }
-    }
-
-    /** The content of the file is the next number to try, and whoever makes its directory has it. */
-    private int claimNumber(int least) throws IOException {
-        ByteBuffer content = ByteBuffer.allocate(NUMBER_DIGITS);
-        String stored = new String(content.array(), 0, Math.max(0, file.read(content, 0)), StandardCharsets.US_ASCII);
-        int number = Math.max(least, Objects.requireNonNullElse(Ints.tryParse(stored), 0));
-        while (!job.stepDirectory(number).toFile().mkdir()) {
-            if (!Files.isDirectory(job.stepDirectory(number))) {
-                throw new IOException(job.stepDirectory(number) + ": cannot be created");
-            }
-            number++;
-        }
-        Files.createFile(job.stepDirectory(number).resolve(StepProtocol.RUNNING_FILE));
-        file.write(StandardCharsets.US_ASCII.encode(Integer.toString(number + 1)), 0);
-        return number;
+        Optional<List<NodeSlots>> nodes = search.await(demand, seconds);
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new StepGrant(
+                        file.claimNumber(demand.leastNumber()), nodes.get(), runningSteps(job), List.of()));
     }
 
     /** Returns the numbers of the steps of this node's srun that run. */
     static List<Integer> runningSteps(JobAllocation job) {
         return Stream.of(Objects.requireNonNullElse(job.state().toFile().list(), new String[0]))
                 .flatMap(name -> Stream.ofNullable(Ints.tryParse(name.substring(name.lastIndexOf('.') + 1))))
-                .filter(number -> Files.exists(job.stepDirectory(number).resolve(StepProtocol.RUNNING_FILE)))
+                .filter(number ->
+                        Files.exists(job.stepDirectory(job.stepId(number)).resolve(StepProtocol.RUNNING_FILE)))
                 .toList();
-    }
-
-    private Optional<List<Integer>> lockNode(int node, StepDemand.Nodes capacity, int cpus, int devices) {
-        try {
-            int before = held.size();
-            long start = 1 + 2 * PER_KIND * node;
-            List<Integer> locked = lockSlots(start + PER_KIND, capacity.devices(), devices);
-            if (locked.size() == devices
-                    && lockSlots(start, capacity.cpus(), cpus).size() == cpus) {
-                return Optional.of(locked);
-            }
-            releaseFrom(before);
-            return Optional.empty();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-    }
-
-    private List<Integer> lockSlots(long start, int existing, int wanted) throws IOException {
-        if (wanted == 0 || lock(start, wanted)) {
-            return IntStream.range(0, wanted).boxed().toList();
-        }
-        List<Integer> taken = new ArrayList<>();
-        for (int slot = 0; slot < existing && taken.size() < wanted; slot++) {
-            if (lock(start + slot, 1)) {
-                taken.add(slot);
-            }
-        }
-        return taken;
-    }
-
-    private boolean lock(long position, int size) throws IOException {
-        FileLock lock = file.tryLock(position, size, false);
-        return lock != null && held.add(lock);
-    }
-
-    private void releaseFrom(int first) throws IOException {
-        while (held.size() > first) {
-            held.remove(held.size() - 1).release();
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        file.close();
     }
 }

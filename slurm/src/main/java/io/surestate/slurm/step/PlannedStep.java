@@ -34,6 +34,7 @@ final class PlannedStep {
     private final SlurmOptions options;
     private final List<StepPart> parts;
     private final StepGrant grant;
+    private final String id;
     private final SrunProcess srun;
     private final List<Slots.Share> shares = new ArrayList<>();
     private final List<Integer> partOfNode = new ArrayList<>();
@@ -45,12 +46,14 @@ final class PlannedStep {
             SlurmOptions options,
             List<StepPart> parts,
             StepGrant grant,
+            String id,
             SrunProcess srun) {
         this.context = context;
         this.job = job;
         this.options = options;
         this.parts = parts;
         this.grant = grant;
+        this.id = id;
         this.srun = srun;
         for (int part = 0; part < parts.size(); part++) {
             StepRequest request = parts.get(part).request();
@@ -87,6 +90,11 @@ final class PlannedStep {
 
     int number() {
         return grant.number();
+    }
+
+    /** Names its directory on each node. */
+    String id() {
+        return id;
     }
 
     String slurmId() {
@@ -205,7 +213,7 @@ final class PlannedStep {
     }
 
     List<String> command(String mode) {
-        return List.of(program().toString(), mode, job.stepId(number()));
+        return List.of(program().toString(), mode, id);
     }
 
     /** Returns those of the job's variables that its supervisor needs, and that the caller of srun has unset. */

@@ -62,7 +62,8 @@ final class RelayedStep {
     void run() {
         try (srun) {
             srun.write(UTF_8.encode(StepProtocol.RELAY_READY));
-            StepJournal journal = new StepJournal(job, read(Integer.BYTES).getInt(), context.time());
+            int number = read(Integer.BYTES).getInt();
+            StepJournal journal = new StepJournal(job, number, job.stepId(number), context.time());
             JobAllocation.Host host = job.hosts().get(read(Integer.BYTES).getInt());
             ByteString plan = fields(host, readPart().toStringUtf8()).concat(readPart());
             runTask(journal, new RemoteTasks(context, session, job, host, journal.id()), plan, readPart());

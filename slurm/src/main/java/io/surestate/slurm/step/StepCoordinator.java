@@ -47,13 +47,13 @@ final class StepCoordinator {
         this.step = step;
         this.job = step.job();
         this.srun = srun;
-        this.journal = new StepJournal(job, step.number(), context.time());
+        this.journal = new StepJournal(job, step.number(), step.id(), context.time());
     }
 
     /**
      * Returns the highest exit code of the tasks.
      *
-     * @param besideOlderSruns says that the job's sruns may be of an earlier release
+     * @param besideOlderSruns says that the step has an id that an srun of an earlier release could also choose
      */
     int run(boolean besideOlderSruns) throws IOException {
         context.caller().requireLocal(job.state());

@@ -23,27 +23,29 @@ final class StepJournal {
     private final JobAllocation job;
     private final InstantSource time;
     private final int number;
+    private final String id;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean keepsDirectory;
     private volatile boolean aborted;
 
-    StepJournal(JobAllocation job, int number, InstantSource time) {
+    StepJournal(JobAllocation job, int number, String id, InstantSource time) {
         this.job = job;
         this.time = time;
         this.number = number;
+        this.id = id;
     }
 
     /** Names its directory on each node. */
     String id() {
-        return job.stepId(number);
+        return id;
     }
 
     Path file(String name) {
-        return job.stepDirectory(number).resolve(name);
+        return job.stepDirectory(id).resolve(name);
     }
 
     void start(String record) throws IOException {
-        Files.createDirectories(job.stepDirectory(number));
+        Files.createDirectories(job.stepDirectory(id));
         append(file(StepProtocol.RUNNING_FILE), "");
         log("start", record);
     }
@@ -60,7 +62,7 @@ final class StepJournal {
 
     /** The supervisor on this node deletes that file unless it is killed. */
     boolean hasSupervisorFile() {
-        return Files.exists(Path.of(job.stepDirectory(number) + ".supervisor"));
+        return Files.exists(Path.of(job.stepDirectory(id) + ".supervisor"));
     }
 
     /** Adds a request for the step's supervisors, as {@code surestate-step-control} does. */

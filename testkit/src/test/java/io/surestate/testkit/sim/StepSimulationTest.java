@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.agent.step.owner.StepOwner;
 import io.surestate.api.step.NodeSlots;
+import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import java.io.IOException;
@@ -14,9 +15,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -61,13 +64,15 @@ class StepSimulationTest {
         private final Random random;
         private final List<Srun> sruns = new ArrayList<>();
         private final Set<Integer> numbers = new HashSet<>();
+        private final Set<Integer> releasedNumbers = new HashSet<>();
         private final Set<Integer> lost = new HashSet<>();
         private final Set<List<Integer>> stopFiles = new HashSet<>();
         private final List<StepOwner.Remains> replies = new ArrayList<>();
         private List<String> journal = new ArrayList<>();
-        private StepOwner owner = new StepOwner(List.of(), this::append);
+        private StepOwner owner = new StepOwner(List.of(), this::append, this::claim);
         private boolean faults = true;
         private int arrivals;
+        private int counter;
 
         World(long seed) {
             this.seed = seed;
@@ -79,6 +84,19 @@ class StepSimulationTest {
                 throw new UncheckedIOException(new IOException("disk full"));
             }
             journal.add(line);
+        }
+
+        /** An srun of an earlier release may be taking a number just now. */
+        private OptionalInt claim(int least) {
+            if (faults && random.nextInt(20) == 0) {
+                assertThat(releasedNumbers.add(counter) && !numbers.contains(counter))
+                        .as("an unused number, seed %d", seed)
+                        .isTrue();
+                counter++;
+                return OptionalInt.empty();
+            }
+            counter = Math.max(counter, least) + 1;
+            return OptionalInt.of(counter - 1);
         }
 
         void run() {
@@ -128,7 +146,7 @@ class StepSimulationTest {
                 case 1 -> lost.add(random.nextInt(NODES));
                 case 2, 3, 4 -> lost.clear();
                 case 5 -> {
-                    owner = new StepOwner(List.copyOf(journal), this::append);
+                    owner = new StepOwner(List.copyOf(journal), this::append, this::claim);
                     replies.clear();
                 }
                 case 6 -> journal = new ArrayList<>(owner.snapshot());
@@ -195,7 +213,7 @@ class StepSimulationTest {
             owner.schedule(ticket -> {});
             srun.grant = owner.grant(srun.ticket);
             srun.grant.ifPresent(grant -> {
-                assertThat(numbers.add(grant.number()))
+                assertThat(numbers.add(grant.number()) && !releasedNumbers.contains(grant.number()))
                         .as("a new number, seed %d", seed)
                         .isTrue();
                 assertThat(grant.nodes().stream()
@@ -208,7 +226,40 @@ class StepSimulationTest {
                                                 .stream())
                                 .toList());
                 srun.launches.addAll(grant.nodes());
+                checkLocks(srun.demand.overlap() ? List.of() : grant.nodes(), bytes(grant.locks().stream()));
             });
+        }
+
+        private static List<Long> bytes(Stream<SlotRange> ranges) {
+            return ranges.flatMapToLong(range -> LongStream.range(range.start(), range.start() + range.size()))
+                    .boxed()
+                    .toList();
+        }
+
+        /** An srun of an earlier release must find exactly the step's slots locked. */
+        private void checkLocks(List<NodeSlots> nodes, List<Long> locked) {
+            for (NodeSlots slots : nodes) {
+                assertThat(bytes(Stream.of(SlotRange.ofCpus(slots.node(), CPUS))))
+                        .filteredOn(locked::contains)
+                        .as("locked CPUs, seed %d", seed)
+                        .hasSize(slots.cpus());
+                slots.devices()
+                        .forEach(gpu -> assertThat(locked)
+                                .as("locked GPUs, seed %d", seed)
+                                .contains(SlotRange.ofDevices(slots.node(), gpu, 1)
+                                        .start()));
+            }
+            assertThat(locked)
+                    .as("locks, seed %d", seed)
+                    .hasSize(nodes.stream()
+                            .mapToInt(slots -> slots.cpus() + slots.devices().size())
+                            .sum());
+            assertThat(bytes(sruns.stream()
+                            .filter(srun -> srun.alive)
+                            .flatMap(srun -> srun.grant.stream())
+                            .flatMap(grant -> grant.locks().stream())))
+                    .as("locks of all sruns, seed %d", seed)
+                    .doesNotHaveDuplicates();
         }
 
         private void launch(Srun srun) {

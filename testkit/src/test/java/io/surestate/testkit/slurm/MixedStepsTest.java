@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.testkit.upgrade.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** During a rolling upgrade, {@code srun} and the agents of a job may each be of the last release or of this version. */
 @Tag("upgrades")
@@ -115,6 +118,51 @@ class MixedStepsTest {
                             "wide",
                             "free",
                             "free");
+        }
+    }
+
+    /** Each step takes a whole node, and fails if another has it. The agent restarts while the released srun waits. */
+    @ParameterizedTest
+    @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
+    void aReleasedSrunSharesAJobWithThisOne(Release release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path root)
+            throws Exception {
+        String ssctl = release.classPath().replace("lib/*", "bin/ssctl");
+        Path project = Files.createDirectory(root.resolve("project"));
+        Files.writeString(project.resolve("step"), """
+                echo $SLURM_STEPID >$1; exec 9>$SURESTATE_NODE; flock -n 9 || exit
+                until test -e $2; do sleep 0.1; done
+                echo $1 $SURESTATE_NODE
+                """);
+        Files.writeString(project.resolve("job.sh"), """
+                #!/bin/bash -e
+                #SBATCH -N2 --ntasks-per-node=2 --mem=1G -o job.out -e errors.out -t 5
+                await() { until "$@"; do sleep 0.1; done; }
+                set -o pipefail; released=$1; old() { $released slurm srun "$@"; }
+                srun -n2 -c2 sh -c 'exit 3' || echo $?
+                old -n2 -c2 sh step a . | sort
+                old -N1 -n1 -c2 sh step b first & b=$!; await test -e b
+                srun -N1 -n1 -c2 sh step c .
+                srun -N1 -n1 -c2 -w n1 sh step d second 2>d.err & await grep -q waiting d.err
+                touch first; wait $b; await test -e d; touch second; wait
+                srun -N1 -n1 -c2 sh step e third & await test -e e
+                old -N1 -n1 -c2 sh step f .
+                old -N1 -n1 -c2 -w n1 sh step g . 2>g.err & await grep -q waiting g.err
+                touch ready; wait
+                """);
+
+        try (SlurmSite site = new SlurmSite(root)) {
+            site.startNodes(2);
+            site.run(
+                    project,
+                    "sbatch -Q job.sh " + ssctl + "; until [ -e ready ]; do [ -n \"$(squeue -h)\" ]; sleep 1; done");
+            site.upgradeAgent("n1");
+            List<String> printed =
+                    site.run(project, "touch third; until [ -z \"$(squeue -h)\" ]; do sleep 0.1; done; cat job.out");
+
+            assertThat(printed).containsExactly("3", "a n1", "a n2", "c n2", "b n1", "d n1", "f n2", "e n1", "g n1");
+            // An srun up to 0.4.0 counts its steps by itself.
+            assertThat(site.run(project, "cat [a-g] | xargs"))
+                    .containsExactly(release.compareTo(Release.V0_4_0) > 0 ? "1 2 3 4 5 6 7" : "0 1 1 2 3 2 3");
         }
     }
 }

@@ -96,7 +96,8 @@ public final class ExecReaper implements StepReaper {
             return settled;
         }
         Allocation own = task.get().getAllocation();
-        String step = own.getTask().getGroup() + "." + own.getTask().getIndex() + "." + remains.step();
+        String step = OwnerProtocol.stepId(
+                own.getTask().getGroup(), Integer.toString(own.getTask().getIndex()), remains.step());
         ExecStart target = target(remains.slots());
         if (target.getNode().equals(own.getNode())
                 || (target.getGroup().equals(own.getTask().getGroup())

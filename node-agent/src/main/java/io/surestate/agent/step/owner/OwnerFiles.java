@@ -5,7 +5,10 @@ import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.OwnerProtocol;
+import io.surestate.api.step.SlotRange;
+import io.surestate.api.step.StepCounter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ServerSocketChannel;
@@ -17,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * Holds the files that the agent shares with the sruns of a task. The job can replace any name in its own directory, so the agent makes
@@ -49,7 +53,8 @@ record OwnerFiles(TaskDirectory task) {
         Files.createDirectory(
                 directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.write(directory().resolve("nodes"), nodes);
-        for (String name : List.of(OwnerProtocol.LOCK_FILE, StepProtocol.STEP_LOG_FILE)) {
+        for (String name :
+                List.of(OwnerProtocol.LOCK_FILE, StepProtocol.SHARED_SLOTS_FILE, StepProtocol.STEP_LOG_FILE)) {
             Files.deleteIfExists(task.work().resolve(name));
             Files.createLink(
                     task.work().resolve(name),
@@ -87,6 +92,24 @@ record OwnerFiles(TaskDirectory task) {
             }
         }
         return gone;
+    }
+
+    /** Implements {@link StepOwner.Numbers}. It never waits for a lock, since a job could hold that forever. */
+    OptionalInt claimNumber(int least) {
+        try (FileChannel slots = FileChannel.open(
+                        directory().resolve(StepProtocol.SHARED_SLOTS_FILE),
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE);
+                FileLock mutex = slots.tryLock(SlotRange.MUTEX.start(), SlotRange.MUTEX.size(), false)) {
+            if (mutex == null) {
+                return OptionalInt.empty();
+            }
+            int number = Math.max(least, StepCounter.read(slots));
+            StepCounter.write(slots, number + 1);
+            return OptionalInt.of(number);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** Adds a line to the {@link io.surestate.api.StepLog}. */

@@ -1,6 +1,7 @@
 package io.surestate.agent.step.owner;
 
 import io.surestate.api.step.NodeSlots;
+import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import io.surestate.api.step.WordReader;
@@ -12,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -33,9 +35,11 @@ import java.util.stream.Stream;
 public final class StepOwner {
     private static final int STEP_BYTES = 512;
     private static final int SLOT_BYTES = 48;
+    private static final int RANGE_BYTES = 192;
     private static final int DEMAND_BYTES_PER_CHARACTER = 6;
 
     private final Consumer<String> journal;
+    private final Numbers numbers;
 
     /** This has all steps by ticket, in the order of their arrival. */
     private final Map<Long, Step> steps = new LinkedHashMap<>();
@@ -45,6 +49,7 @@ public final class StepOwner {
 
     private final SortedMap<Integer, Step> started = new TreeMap<>();
     private final UsedSlots used = new UsedSlots();
+    private final SlotBytes slotBytes = new SlotBytes();
 
     /** The sruns of each node count from a number of their own, which is the key here. */
     private final SortedMap<Integer, Integer> nextNumbers = new TreeMap<>();
@@ -61,6 +66,7 @@ public final class StepOwner {
         private final long sinceMillis;
         private final StepDemand demand;
         private final Map<Integer, NodeSlots> held = new LinkedHashMap<>();
+        private List<SlotRange> locks = List.of();
         private int number = -1;
         private boolean cancelled;
 
@@ -76,6 +82,12 @@ public final class StepOwner {
         }
     }
 
+    /** Shares the step numbers of this node with sruns up to 0.6.0, which do not ask the owner. */
+    public interface Numbers {
+        /** Takes the first unused number from this one on. Returns empty if that must be tried again later. */
+        OptionalInt claim(int least);
+    }
+
     /** Names what only another node can tell the owner. */
     public sealed interface Question {}
 
@@ -86,8 +98,9 @@ public final class StepOwner {
     public record Delegated(long ticket, NodeSlots origin) implements Question {}
 
     /** Takes up the state that these lines of an earlier journal describe. */
-    public StepOwner(List<String> earlier, Consumer<String> journal) {
+    public StepOwner(List<String> earlier, Consumer<String> journal, Numbers numbers) {
         this.journal = journal;
+        this.numbers = numbers;
         earlier.forEach(this::apply);
     }
 
@@ -110,19 +123,35 @@ public final class StepOwner {
         queues.values().forEach(queue -> heads.add(queue.iterator().next()));
         while (!heads.isEmpty()) {
             Step step = heads.remove();
-            step.demand.place(used).ifPresent(slots -> {
-                commit(grantLine(step.ticket, nextNumber(step.demand), slots));
-                queues.getOrDefault(step.demand, Set.of()).stream().findFirst().ifPresent(heads::add);
-                granted.accept(step.ticket);
-            });
+            Optional<List<NodeSlots>> slots = step.demand.place(used);
+            if (slots.isEmpty()) {
+                continue;
+            }
+            OptionalInt number = nextNumber(step.demand);
+            if (number.isEmpty()) {
+                return;
+            }
+            commit(grantLine(
+                    step.ticket,
+                    number.getAsInt(),
+                    slots.get(),
+                    step.demand.overlap() ? List.of() : slotBytes.find(slots.get())));
+            queues.getOrDefault(step.demand, Set.of()).stream().findFirst().ifPresent(heads::add);
+            granted.accept(step.ticket);
         }
         mayFit = false;
     }
 
-    private int nextNumber(StepDemand demand) {
-        int number = nextNumbers.getOrDefault(demand.leastNumber(), demand.leastNumber());
-        while (started.containsKey(number)) {
-            number++;
+    /** Returns whether it is certain that no waiting step fits. */
+    boolean isFull() {
+        return !mayFit;
+    }
+
+    private OptionalInt nextNumber(StepDemand demand) {
+        Numbers source = demand.origin().isPresent() ? OptionalInt::of : numbers;
+        OptionalInt number = source.claim(nextNumbers.getOrDefault(demand.leastNumber(), demand.leastNumber()));
+        while (number.isPresent() && started.containsKey(number.getAsInt())) {
+            number = source.claim(number.getAsInt() + 1);
         }
         return number;
     }
@@ -155,8 +184,8 @@ public final class StepOwner {
     public Optional<StepGrant> grant(long ticket) {
         return Optional.ofNullable(steps.get(ticket))
                 .filter(step -> !step.waits() && !step.cancelled)
-                .map(step ->
-                        new StepGrant(step.number, List.copyOf(step.held.values()), List.copyOf(started.keySet())));
+                .map(step -> new StepGrant(
+                        step.number, List.copyOf(step.held.values()), List.copyOf(started.keySet()), step.locks));
     }
 
     /** Returns the time of the first request of a step that still waits. */
@@ -211,7 +240,7 @@ public final class StepOwner {
 
     /** Estimates the memory that the steps take once they have started. */
     long bytes() {
-        return bytes + (long) SLOT_BYTES * nextNumbers.size();
+        return bytes + (long) SLOT_BYTES * nextNumbers.size() + RANGE_BYTES * slotBytes.ranges();
     }
 
     static long bytesOf(StepDemand demand) {
@@ -227,7 +256,7 @@ public final class StepOwner {
         for (Step step : steps.values()) {
             lines.add(waitLine(step.ticket, step.sinceMillis, step.demand));
             if (!step.waits()) {
-                lines.add(grantLine(step.ticket, step.number, List.copyOf(step.held.values())));
+                lines.add(grantLine(step.ticket, step.number, List.copyOf(step.held.values()), step.locks));
             }
             if (step.cancelled) {
                 lines.add("cancel " + step.ticket);
@@ -240,8 +269,9 @@ public final class StepOwner {
         return "wait " + ticket + " " + sinceMillis + " " + demand.text();
     }
 
-    private static String grantLine(long ticket, int number, List<NodeSlots> slots) {
-        return "grant " + ticket + " " + number + " " + WordReader.join(slots, NodeSlots::text);
+    private static String grantLine(long ticket, int number, List<NodeSlots> slots, List<SlotRange> locks) {
+        return "grant " + ticket + " " + number + " " + WordReader.join(slots, NodeSlots::text) + " "
+                + WordReader.join(locks, SlotRange::text);
     }
 
     private void commit(String line) {
@@ -257,8 +287,9 @@ public final class StepOwner {
             case "wait" ->
                 add(new Step(
                         in.number(0, Long.MAX_VALUE), arrivals++, in.number(0, Long.MAX_VALUE), StepDemand.read(in)));
-            case "grant" -> start(named(in), in.upTo(Integer.MAX_VALUE), in.list(NodeSlots::read));
-            case "cancel" -> named(in).cancelled = true;
+            case "grant" ->
+                start(named(in), in.upTo(Integer.MAX_VALUE), in.list(NodeSlots::read), in.list(SlotRange::read));
+            case "cancel" -> markCancelled(named(in));
             case "free" -> free(named(in), in.upTo(Integer.MAX_VALUE));
             case "end" -> remove(named(in));
             default -> throw new IllegalArgumentException("unknown change: " + kind);
@@ -277,15 +308,24 @@ public final class StepOwner {
         bytes += bytesOf(step.demand);
     }
 
-    private void start(Step step, int number, List<NodeSlots> slots) {
+    private void start(Step step, int number, List<NodeSlots> slots, List<SlotRange> locks) {
         dequeue(step);
         step.number = number;
+        step.locks = locks;
+        slotBytes.take(locks);
         nextNumbers.merge(step.demand.leastNumber(), number + 1, Math::max);
         started.put(number, step);
         slots.forEach(ofNode -> step.held.put(ofNode.node(), ofNode));
         if (!step.demand.overlap()) {
             slots.forEach(used::take);
         }
+    }
+
+    /** Its locks end with its srun, and its nodes become free one by one. */
+    private void markCancelled(Step step) {
+        step.cancelled = true;
+        slotBytes.release(step.locks);
+        step.locks = List.of();
     }
 
     private void free(Step step, int node) {
@@ -299,6 +339,7 @@ public final class StepOwner {
     private void remove(Step step) {
         dequeue(step);
         List.copyOf(step.held.keySet()).forEach(node -> free(step, node));
+        slotBytes.release(step.locks);
         started.remove(step.number);
         steps.remove(step.ticket);
         bytes -= bytesOf(step.demand);

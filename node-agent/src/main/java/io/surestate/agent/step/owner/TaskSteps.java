@@ -52,7 +52,7 @@ final class TaskSteps {
 
     TaskSteps(OwnerFiles files, StepReaper reaper, Node node) throws IOException {
         this.journal = new OwnerJournal(files.journal());
-        this.owner = new StepOwner(journal.read(), journal::append);
+        this.owner = new StepOwner(journal.read(), journal::append, files::claimNumber);
         this.ends = new StepEnds(owner, files, reaper);
         this.node = node;
     }
@@ -111,7 +111,7 @@ final class TaskSteps {
                     + owner.grant(ticket).orElseThrow().text();
         }
         long deadline = seconds < 0 ? Long.MAX_VALUE : since.get() + TimeUnit.SECONDS.toMillis(seconds);
-        if (now >= deadline) {
+        if (now >= deadline && owner.isFull()) {
             owner.cancel(ticket);
             return OwnerProtocol.BUSY;
         }

@@ -4,8 +4,8 @@ package Step::Control;
 use strict;
 use warnings;
 use Step::Files qw(append_file slurp);
-use Step::Job qw(PIDS_FILE TERMINAL_FILE log_step step_directory step_id);
-use Step::Protocol qw(CONTROL_FILE RUNNING_FILE);
+use Step::Job qw(PIDS_FILE TERMINAL_FILE log_step step_directory);
+use Step::Protocol qw(CONTROL_FILE OWNED_INDEX_PREFIX RUNNING_FILE);
 use Step::Tree qw(listed_in);
 
 sub new {
@@ -39,8 +39,8 @@ sub main {
         return 2;
     }
     my $by_user = $step !~ /[.]/;
-    my $directory = step_directory($by_user ? step_id($step) : $step);
-    return 1 if $by_user && !-e join('/', $directory, RUNNING_FILE);
+    my @ids = $by_user ? map { "$ENV{SURESTATE_GROUP}.$_$ENV{SURESTATE_INDEX}.$step" } OWNED_INDEX_PREFIX, '' : $step;
+    my ($directory) = grep { !$by_user || -e join('/', $_, RUNNING_FILE) } map { step_directory($_) } @ids or return 1;
     # The request may arrive before the plan.
     mkdir $directory, 0700 if !$by_user;
     log_step($words[0], $step, @words[ 1 .. $#words ]) if $by_user && $words[0] ne 'signal';

@@ -2,7 +2,7 @@
 package Step::Directory;
 use strict;
 use warnings;
-use Step::Files qw(append_file slurp touch write_file);
+use Step::Files qw(append_file slurp write_file);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE fail state_directory step_directory);
 use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE RUNNING_FILE STEP_DIRECTORY_PREFIX STOP_FILE);
 use Step::Tree qw(identity_of listed_in);
@@ -96,7 +96,7 @@ sub is_stop_requested {
 
 sub mark_job_stopping {
     my ($self) = @_;
-    touch($self->path($JOB_STOPS_FILE));
+    write_file($self->path($JOB_STOPS_FILE));
     return;
 }
 

@@ -5,7 +5,7 @@ use warnings;
 use Exporter qw(import);
 use Linux qw(LOCK_EX LOCK_NB LOCK_SH);
 
-our @EXPORT_OK = qw(slurp write_file append_file touch lock_file is_locked encode_fields read_fields fields_in by_kind);
+our @EXPORT_OK = qw(slurp write_file append_file lock_file is_locked encode_fields read_fields fields_in by_kind);
 
 # Returns nothing if the file cannot be opened.
 sub slurp {
@@ -27,13 +27,6 @@ sub append_file {
     my ($path, $text) = @_;
     open my $file, '>>', $path or return 0;
     return syswrite $file, $text;
-}
-
-# Creates an empty file, unless its directory has gone with the job.
-sub touch {
-    my ($path) = @_;
-    write_file($path);
-    return;
 }
 
 # Waits for the lock of a file, and returns the handle that holds it; nothing if the file cannot be created.

@@ -4,7 +4,7 @@ package Step::Input;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFL O_NONBLOCK);
-use Step::Files qw(touch);
+use Step::Files qw(write_file);
 use Step::Process qw(POLL_SECONDS READ_BYTES ready);
 use Step::Protocol qw(INPUT_SUFFIX);
 
@@ -60,7 +60,7 @@ sub write_ahead {
 sub mark_closed {
     my ($self) = @_;
     mkdir $self->{chunks}, 0700;
-    touch("$self->{chunks}/" . CLOSED_FILE);
+    write_file("$self->{chunks}/" . CLOSED_FILE);
     return;
 }
 

@@ -7,7 +7,7 @@ use Step::Files qw(append_file encode_fields slurp write_file);
 use Step::Process qw(POLL_SECONDS pause);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
-our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory step_id log_step stop_grace_seconds
+our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory log_step stop_grace_seconds
     publish await adopt_variables local_time decode_variables uptime report fail);
 
 # This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
@@ -49,12 +49,6 @@ sub await {
 sub step_directory {
     my ($id) = @_;
     return "$STATE/" . STEP_DIRECTORY_PREFIX . $id;
-}
-
-# Returns the id of a step that this node's srun has started.
-sub step_id {
-    my ($number) = @_;
-    return "$ENV{SURESTATE_GROUP}.$ENV{SURESTATE_INDEX}.$number";
 }
 
 # Adds a line to the log of this node's srun, as io.surestate.api.StepLog reads it.

@@ -2,7 +2,7 @@
 package Step::Output;
 use strict;
 use warnings;
-use Step::Files qw(append_file touch);
+use Step::Files qw(append_file write_file);
 use Step::Job qw(fail state_directory);
 use Step::Process qw(READ_BYTES ready);
 use Step::Protocol qw(COPY_BYTES_MAX OLDER_COPY_SUFFIX PRINTED_FILE STEP_OUTPUT_SUFFIX WATCH_VARIABLE);
@@ -69,7 +69,7 @@ sub mark_printed {
     return if $self->{printed_at} == time;
     $self->{printed_at} = time;
     my $mark = state_directory() . '/' . PRINTED_FILE;
-    utime undef, undef, $mark or touch($mark);
+    utime undef, undef, $mark or write_file($mark);
     return;
 }
 

@@ -4,7 +4,7 @@
 package Step::Mode::Lead;
 use strict;
 use warnings;
-use Step::Files qw(append_file by_kind fields_in touch);
+use Step::Files qw(append_file by_kind fields_in write_file);
 use Step::Job qw(fail log_step stop_grace_seconds uptime);
 use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of signal_of);
 use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE RUNNING_FILE STOP_FILE STOP_MARGIN_SECONDS);
@@ -25,7 +25,7 @@ sub stop {
     return if $signalled;
     $signalled = $EXIT_CODES{$signal};
     log_step(cancel => $number);
-    touch($directory->path(STOP_FILE));
+    write_file($directory->path(STOP_FILE));
     return alarm STOP_MARGIN_SECONDS + stop_grace_seconds();
 }
 
