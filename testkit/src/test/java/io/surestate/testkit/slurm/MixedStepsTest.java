@@ -129,7 +129,7 @@ class MixedStepsTest {
         String ssctl = release.classPath().replace("lib/*", "bin/ssctl");
         Path project = Files.createDirectory(root.resolve("project"));
         Files.writeString(project.resolve("step"), """
-                echo $SLURM_STEPID >$1; exec 9>$SURESTATE_NODE; flock -n 9 || exit
+                echo ${SURESTATE_STEP##*.} >$1; exec 9>$SURESTATE_NODE; flock -n 9 || exit
                 until test -e $2; do sleep 0.1; done
                 echo $1 $SURESTATE_NODE
                 """);
