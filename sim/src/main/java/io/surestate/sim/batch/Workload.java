@@ -23,8 +23,9 @@ public record Workload(JobLog log, int processors, long dropped, List<String> as
      */
     public static Workload of(Path file, JobLog log, int processors, long dropped, List<String> assumptions) {
         if (log.size() == 0) {
-            throw new TraceException(
-                    file + ": no job that can be replayed on " + processors + " processors (expected: at least one)");
+            throw new TraceException(file + ": no job that can be replayed on " + processors
+                    + " processors (expected: at least one)"
+                    + (dropped == 0 ? "" : "; each job of the file needs more processors, or lacks a size or a time"));
         }
         return new Workload(log, processors, dropped, assumptions);
     }

@@ -85,16 +85,16 @@ public final class SwfReader implements AutoCloseable {
 
     private void header(String text) {
         if (text.startsWith(MAX_PROCS + ":")) {
-            maxProcs = OptionalInt.of(size(MAX_PROCS, text));
+            maxProcs = size(MAX_PROCS, text);
         } else if (text.startsWith(MAX_NODES + ":")) {
-            maxNodes = OptionalInt.of(size(MAX_NODES, text));
+            maxNodes = size(MAX_NODES, text);
         }
     }
 
-    /** A remark may follow the number, such as the sizes of partitions in parentheses. */
-    private int size(String name, String text) {
-        String value = text.substring(name.length() + 1).strip();
-        return (int) number(name, value.split("[\\s(;]", 2)[0], 1, PROCESSORS_MAX);
+    /** A remark may follow the number, such as the sizes of partitions in parentheses. As in a job, -1 means unknown. */
+    private OptionalInt size(String name, String text) {
+        String value = text.substring(name.length() + 1).strip().split("[\\s(;]", 2)[0];
+        return value.equals("-1") ? OptionalInt.empty() : OptionalInt.of((int) number(name, value, 1, PROCESSORS_MAX));
     }
 
     private SwfJob job(String text) {

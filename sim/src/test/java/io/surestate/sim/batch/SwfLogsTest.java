@@ -96,6 +96,20 @@ class SwfLogsTest {
     }
 
     @Test
+    void aMachineOfUnknownSizeTakesTheSizeThatIsGiven() throws IOException {
+        Path log = file("; MaxProcs: -1\n; MaxNodes: -1\n" + job(1, 5, 100, 4, 4, 200));
+
+        assertThat(SwfLogs.whole(log, OptionalInt.of(4), TraceBounds.ordinary())
+                        .log()
+                        .size())
+                .isEqualTo(1);
+        assertThatThrownBy(() -> SwfLogs.whole(log, OptionalInt.of(3), TraceBounds.ordinary()))
+                .hasMessageContaining("each job of the file needs more processors");
+        assertThatThrownBy(() -> SwfLogs.whole(log, OptionalInt.empty(), TraceBounds.ordinary()))
+                .hasMessageContaining("no MaxProcs or MaxNodes header");
+    }
+
+    @Test
     void refusesALogWithoutJobsOrMachine() throws IOException {
         Path empty = file(HEADER);
         assertThatThrownBy(() -> SwfLogs.whole(empty, OptionalInt.empty(), TraceBounds.ordinary()))
