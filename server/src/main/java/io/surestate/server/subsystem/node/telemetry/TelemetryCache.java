@@ -89,16 +89,16 @@ public final class TelemetryCache implements NodeSignals {
     }
 
     /** Takes the node's wall clock, which is 0 for an older agent, and the leader's. */
-    public void recordClock(String node, long wallMillis, long ownWallMillis) {
+    private void recordClock(String node, long wallMillis, long ownWallMillis) {
         observed(node).recordClockOffset(wallMillis == 0 ? 0 : wallMillis - ownWallMillis);
     }
 
-    public void recordImages(String node, NodeImages images) {
+    private void recordImages(String node, NodeImages images) {
         observed(node).recordImages(images);
     }
 
     /** Follows the telemetry of the same heartbeat. */
-    public void recordCaps(String node, List<EnforcedCap> caps) {
+    private void recordCaps(String node, List<EnforcedCap> caps) {
         observed(node).recordCaps(caps);
     }
 
@@ -109,7 +109,7 @@ public final class TelemetryCache implements NodeSignals {
     }
 
     /** Replaces the tasks that wait in a stage on a node. */
-    public void recordWaits(String node, List<StageWait> reported) {
+    private void recordWaits(String node, List<StageWait> reported) {
         if (reported.isEmpty()) {
             waits.remove(node);
         } else {
