@@ -99,7 +99,9 @@ public final class Campaign {
             withoutEffect = counted > before ? 0 : withoutEffect + 1;
         }
         workload.finish();
-        require(withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX, "no fault took effect in " + withoutEffect + " rounds");
+        require(
+                withoutEffect < ROUNDS_WITHOUT_EFFECT_MAX,
+                "no fault took effect in " + withoutEffect + (options.overlap() ? " rounds" : " cycles of all kinds"));
     }
 
     /** Returns whether the cluster recovered. */
