@@ -3,7 +3,7 @@
 # The Java class OwnerProtocol describes the ticket and the requests to the agent.
 use strict;
 
-my ($F_DUPFD, $F_SETFD, $F_SETLK, $F_WRLCK, $LOCK_AT_ONCE, $O_PATH) = (0, 2, 6, 1, 6, 010000000);
+my ($F_DUPFD, $F_SETFD, $F_SETLK, $F_RDLCK, $F_WRLCK, $LOCK_AT_ONCE, $O_PATH) = (0, 2, 6, 0, 1, 6, 010000000);
 my ($AF_UNIX, $SOCK_STREAM, $MSG_NOSIGNAL) = (1, 1, 0x4000);
 my ($TICKET_MAX, $RETRY_SECONDS, $SILENT_RETRIES, $SERVICE_ATTEMPTS, $QUEUED) = (2**48, 0.05, 100, 3, "queued\n");
 # Only so many sruns of a job are planned at one time, each under a start lock.
@@ -83,11 +83,13 @@ sub set_lock {
     return fcntl $file, $F_SETLK, my $lock = pack 's x6 q q x8', @type_and_range;
 }
 
-# Tries the ranges until so many have succeeded, and returns the positions of those among them.
+# Locks all ranges or none, since closing a file releases its locks.
 sub lock_slots {
-    my ($type, $wanted, @ranges) = @_;
-    $slot_file or open $slot_file, '+<', $slots or return;
-    return join "\n", grep { $wanted && set_lock($slot_file, $type, split ' ', $ranges[$_]) && $wanted-- } keys @ranges;
+    my (@ranges) = @_;
+    open my $file, '<', $slots or return;
+    return '' if grep { !set_lock($file, $F_RDLCK, split) } @ranges;
+    $slot_file = $file;
+    return 'locked';
 }
 
 sub take_ticket {

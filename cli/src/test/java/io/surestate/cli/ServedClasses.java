@@ -56,7 +56,6 @@ final class ServedClasses {
                     "slurm.step.JvmSrun",
                     "slurm.step.LockedSlots",
                     "slurm.step.PmiPort",
-                    "slurm.step.SlotFile",
                     "slurm.step.StepCoordinator",
                     "slurm.step.StepRelay",
                     "slurm.submit.InteractiveJob")

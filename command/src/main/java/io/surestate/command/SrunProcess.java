@@ -1,5 +1,6 @@
 package io.surestate.command;
 
+import io.surestate.api.step.SlotRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +13,11 @@ public interface SrunProcess {
     /** Returns the agent's answer to a request for slots. It waits while the step is queued, or while the agent restarts. */
     String askOwner(String request) throws IOException;
 
-    /** Prints a line on standard error. Unlike after other output, the step can still start over in another process. */
-    void printNotice(String line) throws IOException;
+    /**
+     * Takes shared locks on all these bytes of the job's file of slots, or on none if one is locked exclusively. They last until the process
+     * ends, and it must not ask the owner meanwhile.
+     */
+    boolean lockSlots(List<SlotRange> ranges) throws IOException;
 
     /** Returns whether the start of a file can be read and has a match. The pattern must mean the same in Perl. */
     boolean contains(Path file, int bytesMax, Pattern pattern);
@@ -27,7 +31,7 @@ public interface SrunProcess {
     CompletableFuture<Integer> startChild(List<String> command, Map<String, String> variables) throws IOException;
 
     /** Represents an srun whose command runs in another process. */
-    interface ThinClient extends SrunProcess, SlotLocks {
+    interface ThinClient extends SrunProcess {
         /** Has it write a plan and become this command, which ends its connection. */
         void exec(Path planFile, byte[] plan, List<String> command, Map<String, String> variables) throws IOException;
     }

@@ -354,10 +354,29 @@ class LocalStepIT {
                 srun --gpus=1 bash -c "$show"
                 srun --gpus=2 -I true 2>/dev/null || echo busy
                 srun --gpus=2 --overlap echo overlaps
-                srun --gpus=2 ls go 2>said & await test -s said; touch go; wait
+                srun -c2 --gpus=2 ls go 2>/dev/null & await eval '(($(grep -c wait ../steps/journal) == 5))'
+                srun --gpus=1 printenv SLURM_STEPID; touch go; wait
                 """).output().lines())
                 .containsExactly(
-                        "a free locked free locked free", "b free locked free locked locked", "busy", "overlaps", "go");
+                        "a free locked free locked free",
+                        "b free locked free locked locked",
+                        "busy",
+                        "overlaps",
+                        "3",
+                        "go");
+    }
+
+    @Test
+    void aStepAsksAgainIfAnEarlierReleaseLocksItsSlotFirst() throws IOException {
+        Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n2\n2\n\n");
+
+        assertThat(run(RELEASED_LOCK + """
+                export CUDA_VISIBLE_DEVICES=a,b
+                srun -c2 sh -c 'touch runs; until test -e ends; do sleep 0.02; done' & await test -e runs
+                queue srun --gpus=1 printenv CUDA_VISIBLE_DEVICES 2>/dev/null; late=$!; kill -STOP $late
+                touch ends; await eval '(($(grep -c grant ../steps/journal) == 2))'
+                hold $gpu; kill -CONT $late; wait $late; touch go; wait
+                """).output()).isEqualTo("b\n");
     }
 
     @Test

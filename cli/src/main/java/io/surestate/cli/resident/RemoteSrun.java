@@ -12,17 +12,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /** Asks {@code ssctl-step.pl} for the operations of a step, each in one frame of words that are separated by NUL. Thread-safe. */
 final class RemoteSrun implements SrunProcess.ThinClient {
-    /** These are the lock types of fcntl(2). */
-    private static final int F_RDLCK = 0;
-
-    private static final int F_WRLCK = 1;
-    private static final int F_UNLCK = 2;
-
     private final ClientStreams streams;
 
     RemoteSrun(ClientStreams streams) {
@@ -40,40 +32,9 @@ final class RemoteSrun implements SrunProcess.ThinClient {
     }
 
     @Override
-    public boolean lockShared(List<SlotRange> ranges) throws IOException {
-        return lock(F_RDLCK, ranges.size(), ranges.stream()).size() == ranges.size();
-    }
-
-    @Override
-    public List<Integer> lockFree(SlotRange range, int wanted) throws IOException {
-        return wanted == 0
-                ? List.of()
-                : lock(
-                        F_WRLCK,
-                        wanted,
-                        LongStream.range(0, range.size()).mapToObj(offset -> new SlotRange(range.start() + offset, 1)));
-    }
-
-    @Override
-    public void unlock(SlotRange range) throws IOException {
-        lock(F_UNLCK, 1, Stream.of(range));
-    }
-
-    /** Tries the ranges until so many have succeeded, and returns the positions of those among them. */
-    private List<Integer> lock(int type, int wanted, Stream<SlotRange> ranges) throws IOException {
-        return ask(
-                        "lock",
-                        Integer.toString(type),
-                        Integer.toString(wanted),
-                        ranges.map(SlotRange::text).collect(Collectors.joining("\0")))
-                .lines()
-                .map(Integer::valueOf)
-                .toList();
-    }
-
-    @Override
-    public void printNotice(String line) throws IOException {
-        ask("notice", line);
+    public boolean lockSlots(List<SlotRange> ranges) throws IOException {
+        return !ask("lock", ranges.stream().map(SlotRange::text).collect(Collectors.joining("\0")))
+                .isEmpty();
     }
 
     @Override

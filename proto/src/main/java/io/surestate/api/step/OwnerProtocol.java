@@ -35,6 +35,9 @@ public final class OwnerProtocol {
 
     public static final String ENDED = "ended";
 
+    /** This request gives back a grant whose slots an srun up to 0.6.0 has locked first. It is answered with {@link #ENDED}. */
+    public static final String DECLINE = "decline";
+
     /** A {@link StepGrant} follows this answer. */
     public static final String GRANTED = "granted";
 

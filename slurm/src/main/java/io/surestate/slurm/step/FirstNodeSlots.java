@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.OwnerProtocol;
+import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import io.surestate.api.v1.ExecResponse;
@@ -44,7 +45,7 @@ record FirstNodeSlots(
                 Optional.of(new NodeSlots(here.index(), here.group(), here.task(), 0, List.of())));
         String answer = await(srun.askOwner(OwnerProtocol.PROBE) + " " + Slots.request(delegated, seconds));
         if (answer.isEmpty()) {
-            return Slots.ofAgent(srun).take(demand, seconds);
+            return new OwnedSlots(srun).take(demand, seconds);
         }
         Optional<StepGrant> granted = Slots.grant(answer);
         if (granted.isEmpty()) {
@@ -56,10 +57,22 @@ record FirstNodeSlots(
                 nodes.stream()
                         .map(node -> new StepDemand.Nodes(node.node(), 1, node.group(), node.task(), 0, 0))
                         .toList());
-        return Slots.ofAgent(srun)
+        Optional<StepGrant> numbered = new OwnedSlots(srun)
                 .take(new StepDemand(true, demand.leastNumber(), List.of(same)), seconds)
                 .map(own -> new StepGrant(
                         own.number(), nodes, own.unfinished(), granted.get().locks()));
+        return awaitLocks(granted.get().locks(), seconds) ? numbered : Optional.empty();
+    }
+
+    /** The first node's agent cannot see what an srun up to 0.6.0 has locked on this node, so the step waits for that here. */
+    private boolean awaitLocks(List<SlotRange> locks, Optional<Integer> seconds) throws IOException {
+        for (int polls = 0; !srun.lockSlots(locks); polls++) {
+            if (POLL_INTERVAL.multipliedBy(polls).toSeconds() >= seconds.orElse(Integer.MAX_VALUE)) {
+                return false;
+            }
+            context.pause().sleep(POLL_INTERVAL);
+        }
+        return true;
     }
 
     private String await(String request) {

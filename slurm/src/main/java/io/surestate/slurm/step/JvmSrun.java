@@ -2,6 +2,7 @@ package io.surestate.slurm.step;
 
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.OwnerProtocol;
+import io.surestate.api.step.SlotRange;
 import io.surestate.command.CliContext;
 import io.surestate.command.SrunProcess;
 import java.io.BufferedReader;
@@ -28,14 +29,17 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
 
     private final CliContext context;
     private final Path work;
+    private final Path slotsPath;
     private String ticket;
     private Optional<FileChannel> lock = Optional.empty();
+    private Optional<FileChannel> slots = Optional.empty();
 
     JvmSrun(CliContext context, JobAllocation job) {
         context.caller().requireOwnProcess();
         this.context = context;
         this.ticket = context.environment().getOrDefault(OwnerProtocol.TICKET_VARIABLE, "");
         this.work = job.state().resolveSibling("");
+        this.slotsPath = job.state().resolve(StepProtocol.SLOTS_FILE);
     }
 
     @Override
@@ -70,8 +74,16 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
     }
 
     @Override
-    public void printNotice(String line) {
-        context.err().println(line);
+    public boolean lockSlots(List<SlotRange> ranges) throws IOException {
+        FileChannel file = FileChannel.open(slotsPath);
+        slots = Optional.of(file);
+        for (SlotRange range : ranges) {
+            if (file.tryLock(range.start(), range.size(), true) == null) {
+                file.close();
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
@@ -108,6 +120,9 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (slots.isPresent()) {
+            slots.get().close();
+        }
         if (lock.isPresent()) {
             lock.get().close();
         }

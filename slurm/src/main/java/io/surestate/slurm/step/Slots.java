@@ -4,7 +4,6 @@ import io.surestate.api.step.OwnerProtocol;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import io.surestate.api.step.WordReader;
-import io.surestate.command.SrunProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,11 +30,6 @@ interface Slots {
 
     /** Waits for all that the step needs. Returns empty once it has waited for so many seconds. */
     Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException;
-
-    /** Returns the slots that this node's agent owns. */
-    static Slots ofAgent(SrunProcess srun) {
-        return (demand, seconds) -> grant(srun.askOwner(request(demand, seconds)));
-    }
 
     static String request(StepDemand demand, Optional<Integer> seconds) {
         return OwnerProtocol.ACQUIRE + " " + seconds.orElse(-1) + " " + demand.text();

@@ -7,7 +7,6 @@ import io.surestate.api.step.StepGrant;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.SlotLocks;
 import io.surestate.command.SrunProcess;
 import io.surestate.command.connect.Connection;
 import io.surestate.slurm.options.JobOption;
@@ -79,7 +78,7 @@ public final class Step {
         try {
             Optional<SrunProcess.ThinClient> thin = context.caller().thinSrun();
             return thin.isPresent()
-                    ? start(parts, thin.get(), ownedSlots(components, thin.get(), thin.get()))
+                    ? start(parts, thin.get(), ownedSlots(components, thin.get()))
                     : startInThisProcess(components, parts);
         } catch (IOException | UncheckedIOException failed) {
             throw CliException.refused("srun: " + failed.getMessage());
@@ -87,14 +86,13 @@ public final class Step {
     }
 
     private int startInThisProcess(JobComponents components, List<StepPart> parts) throws IOException {
-        try (JvmSrun srun = new JvmSrun(context, job);
-                SlotFile file = new SlotFile(job)) {
-            return start(
-                    parts,
-                    srun,
-                    LockedSlots.areUsedBy(job)
-                            ? new LockedSlots(job, file, new SlotSearch(context, job, srun, file))
-                            : ownedSlots(components, srun, file));
+        try (JvmSrun srun = new JvmSrun(context, job)) {
+            if (!LockedSlots.areUsedBy(job)) {
+                return start(parts, srun, ownedSlots(components, srun));
+            }
+            try (LockedSlots slots = new LockedSlots(context, job)) {
+                return start(parts, srun, slots);
+            }
         }
     }
 
@@ -104,26 +102,31 @@ public final class Step {
         if (grant.isEmpty()) {
             return Immediate.refuse(context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
         }
-        boolean owned = slots instanceof OwnedSlots;
+        boolean ownerless = slots instanceof LockedSlots;
         int number = grant.get().number();
         PlannedStep step = new PlannedStep(
-                context, job, options, parts, grant.get(), owned ? job.ownedStepId(number) : job.stepId(number), srun);
+                context,
+                job,
+                options,
+                parts,
+                grant.get(),
+                ownerless ? job.stepId(number) : job.ownedStepId(number),
+                srun);
         if (srun instanceof SrunProcess.ThinClient thin && !step.needsExec()) {
             handOver(step, thin);
             return ExitCode.DONE;
         }
-        return new StepCoordinator(context, connection, step, srun).run(!owned);
+        return new StepCoordinator(context, connection, step, srun).run(ownerless);
     }
 
-    private Slots ownedSlots(JobComponents components, SrunProcess srun, SlotLocks locks) {
-        Slots owner = components.all().stream()
+    private Slots ownedSlots(JobComponents components, SrunProcess srun) {
+        return components.all().stream()
                 .flatMap(component -> component.hosts().stream())
                 .filter(host -> job.isLocal(host) && host.index() > 0 && !overlaps())
                 .findFirst()
                 .<Slots>map(here ->
                         new FirstNodeSlots(context, connection, components.all().get(0), here, srun))
-                .orElseGet(() -> Slots.ofAgent(srun));
-        return new OwnedSlots(owner, locks, new SlotSearch(context, job, srun, locks));
+                .orElseGet(() -> new OwnedSlots(srun));
     }
 
     /** An srun within a step would otherwise wait for the slots of that step. */

@@ -2,6 +2,7 @@ package io.surestate.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.agent.step.owner.OlderSruns;
 import io.surestate.agent.step.owner.StepOwner;
 import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.SlotRange;
@@ -15,15 +16,15 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Drives a {@link StepOwner} through killed sruns, lost nodes and replies, restarts of the agent and a full disk. */
+/** Drives a {@link StepOwner} through killed sruns, lost nodes and replies, older sruns, restarts of the agent and a full disk. */
 class StepSimulationTest {
     private static final int NODES = 4;
     private static final int CPUS = 4;
@@ -59,17 +60,18 @@ class StepSimulationTest {
         }
     }
 
-    private static final class World {
+    private static final class World implements OlderSruns {
         private final long seed;
         private final Random random;
         private final List<Srun> sruns = new ArrayList<>();
         private final Set<Integer> numbers = new HashSet<>();
         private final Set<Integer> releasedNumbers = new HashSet<>();
+        private final Set<Long> olderLocks = new TreeSet<>();
         private final Set<Integer> lost = new HashSet<>();
         private final Set<List<Integer>> stopFiles = new HashSet<>();
         private final List<StepOwner.Remains> replies = new ArrayList<>();
         private List<String> journal = new ArrayList<>();
-        private StepOwner owner = new StepOwner(List.of(), this::append, this::claim);
+        private StepOwner owner = new StepOwner(List.of(), this::append, this::olderSruns);
         private boolean faults = true;
         private int arrivals;
         private int counter;
@@ -86,17 +88,57 @@ class StepSimulationTest {
             journal.add(line);
         }
 
-        /** An srun of an earlier release may be taking a number just now. */
-        private OptionalInt claim(int least) {
-            if (faults && random.nextInt(20) == 0) {
-                assertThat(releasedNumbers.add(counter) && !numbers.contains(counter))
-                        .as("an unused number, seed %d", seed)
-                        .isTrue();
-                counter++;
-                return OptionalInt.empty();
-            }
-            counter = Math.max(counter, least) + 1;
-            return OptionalInt.of(counter - 1);
+        private Optional<OlderSruns> olderSruns() {
+            return faults && random.nextInt(20) == 0 ? Optional.empty() : Optional.of(this);
+        }
+
+        @Override
+        public boolean holdAnySlot() {
+            return !olderLocks.isEmpty();
+        }
+
+        @Override
+        public List<SlotRange> heldIn(SlotRange range) {
+            return bytes(Stream.of(range)).stream()
+                    .filter(olderLocks::contains)
+                    .map(held -> new SlotRange(held, 1))
+                    .toList();
+        }
+
+        @Override
+        public int claimNumber(int least) {
+            counter = Math.max(counter, least);
+            return counter++;
+        }
+
+        @Override
+        public void close() {}
+
+        /** An older srun takes a slot that no srun has locked, which may be granted already. */
+        private void startOlderStep() {
+            int node = random.nextInt(NODES);
+            List<Long> locked = lockedBytes();
+            any(bytes(Stream.of(SlotRange.ofCpus(node, CPUS), SlotRange.ofDevices(node, 0, GPUS))).stream()
+                            .filter(slot -> !locked.contains(slot)))
+                    .ifPresent(olderLocks::add);
+            releasedNumbers.add(claimNumber(0));
+        }
+
+        private List<Long> lockedBytes() {
+            return bytes(sruns.stream()
+                    .filter(srun -> srun.alive)
+                    .flatMap(srun -> srun.grant.stream())
+                    .flatMap(grant -> grant.locks().stream()));
+        }
+
+        private boolean conflicts(StepGrant grant) {
+            return !Collections.disjoint(bytes(grant.locks().stream()), olderLocks);
+        }
+
+        private void schedule() {
+            owner.schedule(ticket -> assertThat(conflicts(owner.grant(ticket).orElseThrow()))
+                    .as("a locked slot is granted, seed %d", seed)
+                    .isFalse());
         }
 
         void run() {
@@ -112,6 +154,7 @@ class StepSimulationTest {
                 }
             }
             faults = false;
+            olderLocks.clear();
             lost.clear();
             for (int event = 0;
                     event < 200_000 && (owner.size() > 0 || sruns.stream().anyMatch(srun -> srun.alive));
@@ -139,6 +182,10 @@ class StepSimulationTest {
         }
 
         private void disturb() {
+            if (seed % 2 == 0) {
+                any(olderLocks.stream().filter(held -> random.nextInt(4) == 0))
+                        .ifPresentOrElse(olderLocks::remove, this::startOlderStep);
+            }
             switch (random.nextInt(12)) {
                 case 0 ->
                     any(sruns.stream().filter(srun -> srun.alive && (srun.grant.isPresent() || random.nextInt(4) == 0)))
@@ -146,7 +193,7 @@ class StepSimulationTest {
                 case 1 -> lost.add(random.nextInt(NODES));
                 case 2, 3, 4 -> lost.clear();
                 case 5 -> {
-                    owner = new StepOwner(List.copyOf(journal), this::append, this::claim);
+                    owner = new StepOwner(List.copyOf(journal), this::append, this::olderSruns);
                     replies.clear();
                 }
                 case 6 -> journal = new ArrayList<>(owner.snapshot());
@@ -210,7 +257,11 @@ class StepSimulationTest {
         private void ask(Srun srun) {
             owner.request(srun.ticket, srun.demand, 0);
             srun.arrival = srun.arrival == 0 ? ++arrivals : srun.arrival;
-            owner.schedule(ticket -> {});
+            schedule();
+            if (owner.grant(srun.ticket).filter(this::conflicts).isPresent()) {
+                owner.revoke(srun.ticket);
+                srun.arrival = 0;
+            }
             srun.grant = owner.grant(srun.ticket);
             srun.grant.ifPresent(grant -> {
                 assertThat(numbers.add(grant.number()) && !releasedNumbers.contains(grant.number()))
@@ -254,12 +305,7 @@ class StepSimulationTest {
                     .hasSize(nodes.stream()
                             .mapToInt(slots -> slots.cpus() + slots.devices().size())
                             .sum());
-            assertThat(bytes(sruns.stream()
-                            .filter(srun -> srun.alive)
-                            .flatMap(srun -> srun.grant.stream())
-                            .flatMap(grant -> grant.locks().stream())))
-                    .as("locks of all sruns, seed %d", seed)
-                    .doesNotHaveDuplicates();
+            assertThat(lockedBytes()).as("locks of all sruns, seed %d", seed).doesNotHaveDuplicates();
         }
 
         private void launch(Srun srun) {
@@ -292,6 +338,7 @@ class StepSimulationTest {
         }
 
         private void notice() {
+            owner.pollOlderSruns();
             any(owner.delegated().filter(step -> lost.isEmpty() && !sruns.get((int) step.ticket()).alive))
                     .ifPresent(step -> {
                         // The agent of its srun has ended it.
@@ -307,7 +354,7 @@ class StepSimulationTest {
                     owner.cancel(ticket);
                 }
             }
-            owner.schedule(ticket -> {});
+            schedule();
         }
 
         private void reap(StepOwner.Remains remains) {

@@ -5,10 +5,7 @@ import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.OwnerProtocol;
-import io.surestate.api.step.SlotRange;
-import io.surestate.api.step.StepCounter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ServerSocketChannel;
@@ -20,7 +17,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 
 /**
  * Holds the files that the agent shares with the sruns of a task. The job can replace any name in its own directory, so the agent makes
@@ -35,6 +31,10 @@ record OwnerFiles(TaskDirectory task) {
 
     Path journal() {
         return directory().resolve("journal");
+    }
+
+    Path slots() {
+        return directory().resolve(StepProtocol.SHARED_SLOTS_FILE);
     }
 
     /** Returns the names of the job's nodes, in the order of its host file. */
@@ -92,24 +92,6 @@ record OwnerFiles(TaskDirectory task) {
             }
         }
         return gone;
-    }
-
-    /** Implements {@link StepOwner.Numbers}. It never waits for a lock, since a job could hold that forever. */
-    OptionalInt claimNumber(int least) {
-        try (FileChannel slots = FileChannel.open(
-                        directory().resolve(StepProtocol.SHARED_SLOTS_FILE),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE);
-                FileLock mutex = slots.tryLock(SlotRange.MUTEX.start(), SlotRange.MUTEX.size(), false)) {
-            if (mutex == null) {
-                return OptionalInt.empty();
-            }
-            int number = Math.max(least, StepCounter.read(slots));
-            StepCounter.write(slots, number + 1);
-            return OptionalInt.of(number);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
     }
 
     /** Adds a line to the {@link io.surestate.api.StepLog}. */

@@ -7,21 +7,22 @@ import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.SlotRange;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Assigns bytes of the file of slots to steps. The owner only counts CPUs, but each needs a byte of its own there. Not thread-safe. */
 final class SlotBytes {
     private final RangeSet<Long> taken = TreeRangeSet.create();
     private long ranges;
 
-    /** Returns the bytes of these devices, and the first free ones for so many CPUs. */
-    List<SlotRange> find(List<NodeSlots> nodes) {
+    /** Returns the bytes of these devices, and the first ones for so many CPUs that neither a step nor an older srun holds on each node. */
+    List<SlotRange> find(List<NodeSlots> nodes, IntFunction<List<SlotRange>> heldCpus) {
         RangeSet<Long> found = TreeRangeSet.create();
         for (NodeSlots slots : nodes) {
             slots.devices().forEach(device -> found.add(interval(SlotRange.ofDevices(slots.node(), device, 1))));
-            Iterator<Range<Long>> gaps = taken.complement()
-                    .subRangeSet(interval(SlotRange.ofNode(slots.node())))
-                    .asRanges()
-                    .iterator();
+            RangeSet<Long> free =
+                    TreeRangeSet.create(taken.complement().subRangeSet(interval(SlotRange.ofNode(slots.node()))));
+            heldCpus.apply(slots.node()).forEach(held -> free.remove(interval(held)));
+            Iterator<Range<Long>> gaps = free.asRanges().iterator();
             long missing = slots.cpus();
             while (missing > 0) {
                 SlotRange gap = bytes(gaps.next());

@@ -12,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +40,9 @@ public final class StepOwner {
     private static final int DEMAND_BYTES_PER_CHARACTER = 6;
 
     private final Consumer<String> journal;
-    private final Numbers numbers;
+
+    /** This gives nothing while an older srun is taking slots or a number. */
+    private final Supplier<Optional<OlderSruns>> olderSruns;
 
     /** This has all steps by ticket, in the order of their arrival. */
     private final Map<Long, Step> steps = new LinkedHashMap<>();
@@ -59,6 +62,8 @@ public final class StepOwner {
 
     /** This is false only if no waiting step fits. */
     private boolean mayFit;
+
+    private boolean olderSrunsHeldSlots;
 
     private static final class Step {
         private final long ticket;
@@ -82,12 +87,6 @@ public final class StepOwner {
         }
     }
 
-    /** Shares the step numbers of this node with sruns up to 0.6.0, which do not ask the owner. */
-    public interface Numbers {
-        /** Takes the first unused number from this one on. Returns empty if that must be tried again later. */
-        OptionalInt claim(int least);
-    }
-
     /** Names what only another node can tell the owner. */
     public sealed interface Question {}
 
@@ -98,9 +97,9 @@ public final class StepOwner {
     public record Delegated(long ticket, NodeSlots origin) implements Question {}
 
     /** Takes up the state that these lines of an earlier journal describe. */
-    public StepOwner(List<String> earlier, Consumer<String> journal, Numbers numbers) {
+    public StepOwner(List<String> earlier, Consumer<String> journal, Supplier<Optional<OlderSruns>> olderSruns) {
         this.journal = journal;
-        this.numbers = numbers;
+        this.olderSruns = olderSruns;
         earlier.forEach(this::apply);
     }
 
@@ -116,30 +115,50 @@ public final class StepOwner {
 
     /** Starts the waiting steps that fit, the earliest first, and tells of the ticket of each. */
     public void schedule(LongConsumer granted) {
-        if (!mayFit) {
-            return;
+        if (mayFit && !queues.isEmpty()) {
+            olderSruns.get().ifPresent(older -> {
+                try (older) {
+                    schedule(older, granted);
+                }
+            });
         }
+    }
+
+    private void schedule(OlderSruns older, LongConsumer granted) {
         Queue<Step> heads = new PriorityQueue<>(Comparator.comparingLong(step -> step.arrival));
         queues.values().forEach(queue -> heads.add(queue.iterator().next()));
         while (!heads.isEmpty()) {
             Step step = heads.remove();
-            Optional<List<NodeSlots>> slots = step.demand.place(used);
-            if (slots.isEmpty()) {
-                continue;
+            if (tryStart(step, older)) {
+                queues.getOrDefault(step.demand, Set.of()).stream().findFirst().ifPresent(heads::add);
+                granted.accept(step.ticket);
             }
-            OptionalInt number = nextNumber(step.demand);
-            if (number.isEmpty()) {
-                return;
-            }
-            commit(grantLine(
-                    step.ticket,
-                    number.getAsInt(),
-                    slots.get(),
-                    step.demand.overlap() ? List.of() : slotBytes.find(slots.get())));
-            queues.getOrDefault(step.demand, Set.of()).stream().findFirst().ifPresent(heads::add);
-            granted.accept(step.ticket);
         }
+        olderSrunsHeldSlots = older.holdAnySlot();
         mayFit = false;
+    }
+
+    private boolean tryStart(Step step, OlderSruns older) {
+        Map<Integer, Integer> cpusByNode = new HashMap<>();
+        Optional<List<NodeSlots>> placed = step.demand.place((node, capacity, cpus, devices) -> {
+            Optional<List<Integer>> found = used.find(node, capacity, cpus, devices, older);
+            found.ifPresent(fits -> cpusByNode.put(node, capacity.cpus()));
+            return found;
+        });
+        placed.ifPresent(slots -> {
+            List<SlotRange> locks = step.demand.overlap()
+                    ? List.of()
+                    : slotBytes.find(
+                            slots,
+                            node -> older.heldIn(SlotRange.ofCpus(node, Objects.requireNonNull(cpusByNode.get(node)))));
+            commit(grantLine(step.ticket, nextNumber(step.demand, older), slots, locks));
+        });
+        return placed.isPresent();
+    }
+
+    /** Has the next {@link #schedule} look again at the slots of older sruns, which report no end. */
+    public void pollOlderSruns() {
+        mayFit |= olderSrunsHeldSlots;
     }
 
     /** Returns whether it is certain that no waiting step fits. */
@@ -147,13 +166,18 @@ public final class StepOwner {
         return !mayFit;
     }
 
-    private OptionalInt nextNumber(StepDemand demand) {
-        Numbers source = demand.origin().isPresent() ? OptionalInt::of : numbers;
-        OptionalInt number = source.claim(nextNumbers.getOrDefault(demand.leastNumber(), demand.leastNumber()));
-        while (number.isPresent() && started.containsKey(number.getAsInt())) {
-            number = source.claim(number.getAsInt() + 1);
+    private int nextNumber(StepDemand demand, OlderSruns older) {
+        for (int least = nextNumbers.getOrDefault(demand.leastNumber(), demand.leastNumber()); ; least++) {
+            int number = demand.origin().isPresent() ? least : older.claimNumber(least);
+            if (!started.containsKey(number)) {
+                return number;
+            }
         }
-        return number;
+    }
+
+    /** Takes back a grant with which its srun has started nothing. That srun can ask anew. */
+    public void revoke(long ticket) {
+        grant(ticket).ifPresent(grant -> complete(grant.number()));
     }
 
     /** Frees the slots of a step whose nodes have all reported its end to its srun. */

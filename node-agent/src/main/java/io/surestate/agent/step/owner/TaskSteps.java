@@ -52,7 +52,7 @@ final class TaskSteps {
 
     TaskSteps(OwnerFiles files, StepReaper reaper, Node node) throws IOException {
         this.journal = new OwnerJournal(files.journal());
-        this.owner = new StepOwner(journal.read(), journal::append, files::claimNumber);
+        this.owner = new StepOwner(journal.read(), journal::append, () -> SlotFile.open(files.slots()));
         this.ends = new StepEnds(owner, files, reaper);
         this.node = node;
     }
@@ -86,6 +86,10 @@ final class TaskSteps {
             return switch (in.word()) {
                 case OwnerProtocol.PROBE -> ends.hasEnded(ticket) ? OwnerProtocol.ENDED : Long.toString(ticket);
                 case OwnerProtocol.SERVICE -> node.commandService();
+                case OwnerProtocol.DECLINE -> {
+                    owner.revoke(ticket);
+                    yield OwnerProtocol.ENDED;
+                }
                 case OwnerProtocol.ACQUIRE ->
                     acquire(connection, ticket, in.number(-1, Integer.MAX_VALUE), StepDemand.read(in));
                 default -> throw new IllegalArgumentException("unknown request");
@@ -132,7 +136,7 @@ final class TaskSteps {
         wokenMillis.keySet().removeIf(ticket -> !owner.knows(ticket));
         wokenMillis.forEach((ticket, since) -> {
             if (now - since > CLAIM_MILLIS && !waiters.isEmpty()) {
-                owner.grant(ticket).ifPresent(grant -> owner.complete(grant.number()));
+                owner.revoke(ticket);
             }
         });
     }
@@ -148,6 +152,7 @@ final class TaskSteps {
                 .toList());
         ends.reap(now, node::wake);
         revokeUnclaimed(now);
+        owner.pollOlderSruns();
         owner.schedule(this::wakeSrun);
         new HashMap<>(waiters).forEach((ticket, waiter) -> {
             if (now >= waiter.deadlineMillis()) {
