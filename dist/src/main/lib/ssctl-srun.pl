@@ -11,7 +11,7 @@ my $START_LOCKS = 4;
 
 my @arguments = @ARGV;
 my ($home, $work) = (__FILE__ =~ s{/lib/[^/]*\z}{}r, $ENV{SURESTATE_HOSTFILE} =~ s{/[^/]+/[^/]+\z}{}r);
-my ($slots, $start_path) = map { "$work/.surestate-batch/$_" } 'slots', 'start-' . $$ % $START_LOCKS;
+my ($host_file, $start_path) = map { "$work/.surestate-batch/$_" } 'hostfile', 'start-' . $$ % $START_LOCKS;
 my ($ticket, $life, $owner, $start_lock, $slot_file);
 my %inherited = map { $_ => $SIG{$_} // 'DEFAULT' } qw(PIPE QUIT TTIN XFSZ);
 
@@ -86,7 +86,7 @@ sub set_lock {
 # Locks all ranges or none, since closing a file releases its locks.
 sub lock_slots {
     my (@ranges) = @_;
-    open my $file, '<', $slots or return;
+    open my $file, '<', "$work/.surestate-slots" or return;
     return '' if grep { !set_lock($file, $F_RDLCK, split) } @ranges;
     $slot_file = $file;
     return 'locked';
@@ -105,7 +105,7 @@ sub ask_owner {
     my ($request) = @_;
     # A step that starts over takes its locks anew.
     undef $slot_file;
-    for (my $retries = 1; -e $slots && -S "$work/.surestate-owner"; $retries++) {
+    for (my $retries = 1; -e $host_file && -S "$work/.surestate-owner"; $retries++) {
         my $answer = '';
         send $owner, "$ticket $request\n", $MSG_NOSIGNAL if $owner ||= connect_in($work, '.surestate-owner');
         1 while $owner && $answer !~ /\n\z/ && sysread $owner, $answer, length $answer ? 65536 : length $QUEUED, length $answer;

@@ -29,7 +29,7 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
 
     private final CliContext context;
     private final Path work;
-    private final Path slotsPath;
+
     private String ticket;
     private Optional<FileChannel> lock = Optional.empty();
     private Optional<FileChannel> slots = Optional.empty();
@@ -39,7 +39,6 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
         this.context = context;
         this.ticket = context.environment().getOrDefault(OwnerProtocol.TICKET_VARIABLE, "");
         this.work = job.state().resolveSibling("");
-        this.slotsPath = job.state().resolve(StepProtocol.SLOTS_FILE);
     }
 
     @Override
@@ -75,7 +74,7 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
 
     @Override
     public boolean lockSlots(List<SlotRange> ranges) throws IOException {
-        FileChannel file = FileChannel.open(slotsPath);
+        FileChannel file = FileChannel.open(work.resolve(StepProtocol.SHARED_SLOTS_FILE));
         slots = Optional.of(file);
         for (SlotRange range : ranges) {
             if (file.tryLock(range.start(), range.size(), true) == null) {
