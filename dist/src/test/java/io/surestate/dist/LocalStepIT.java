@@ -380,6 +380,17 @@ class LocalStepIT {
                 """).output()).isEqualTo("b\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"16384, runs", "16385, busy"})
+    void beyondItsLimitOfProbesTheOwnerTakesANodeWithALockForFull(String cpus, String expected) throws IOException {
+        allocate("n1 slots=1\n", "host1", cpus);
+
+        assertThat(run(RELEASED_LOCK + "hold 1; srun -I echo runs 2>/dev/null || echo busy; touch go; wait")
+                        .output()
+                        .strip())
+                .isEqualTo(expected);
+    }
+
     @Test
     void anImmediateStepIsNotRefusedWhileAnEarlierReleaseTakesANumber() {
         assertThat(run(RELEASED_LOCK + "hold 0; srun -I ls go & await grep -qs wait ../steps/journal; touch go; wait")
