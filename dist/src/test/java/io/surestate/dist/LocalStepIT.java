@@ -317,6 +317,7 @@ class LocalStepIT {
             A=$'gr\\xfcn' srun -t 5 sh -c 'printf %s "$A$0" | od -An -tx1' $'\\xe9' ~ 67 72 fc 6e e9
             mkdir $'\\xe9'; cd $'\\xe9'; echo old >$'\\xfc'; srun -t 5 -o $'\\xfc' echo new; cat * ~ new
             srun -t 5 cat <(echo piped) ~ piped
+            srun printenv SURESTATE_STEP ~ main.0.0
             rm .surestate-batch/slots; srun echo runs ~ runs
             diff <(grep SigIgn /proc/self/status) <(srun -t 5 grep SigIgn /proc/self/status) && echo same ~ same
             PERL5OPT=-Mabsent PERLIO=:utf8 PERL_UNICODE=SDA srun -n2 printenv PERL5OPT | uniq ~ -Mabsent

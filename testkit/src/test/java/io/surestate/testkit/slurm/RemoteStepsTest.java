@@ -33,7 +33,7 @@ class RemoteStepsTest extends TwoNodeSlurm {
                 umask 027; ulimit -Ss 4000; mkdir inner; cd inner; seq 3 >input
                 step() {
                   "$@" -n1 -c2 -l -J name -e %N.err bash -c 'cat; pwd; umask; ulimit -Ss; echo error >&2
-                    env | grep -vE "^(SLURM_TASK_PID|SLURM_STEP_?ID|SURESTATE_STEP|SURESTATE_HOME|_|SHLVL|OLDPWD)=" | sort; exit 7' <input || echo code=$?
+                    env | grep -vE "^(SLURM_TASK_PID|SLURM_STEP_?ID|SURESTATE_STEP(_KEY)?|SURESTATE_HOME|_|SHLVL|OLDPWD)=" | sort; exit 7' <input || echo code=$?
                   cat n2.err
                 }
                 step srun >relayed;  step $SSCTL slurm srun >own

@@ -55,7 +55,7 @@ sub has_variables {
 # Returns the step's processes. It records them, since one without variables is not found again once its parent has ended.
 sub remaining {
     my ($directory) = @_;
-    my @variables = ('SURESTATE_STEP=' . $directory->id, "SURESTATE_TOKEN=$ENV{SURESTATE_TOKEN}");
+    my @variables = ('SURESTATE_STEP_KEY=' . $directory->id, "SURESTATE_TOKEN=$ENV{SURESTATE_TOKEN}");
     my %is_known = map { $_ => 1 } listed_in($directory->path(PIDS_FILE));
     my @new = grep { !$is_known{$_} && has_variables($_, @variables) } all_processes();
     push @new, descendants([ keys %is_known, @new ]);
