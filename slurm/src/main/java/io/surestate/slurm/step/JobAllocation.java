@@ -154,7 +154,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                 .build();
     }
 
-    /** Returns the id of a step that no agent owns, which names its directory on each node. */
+    /** Returns a step's {@code SURESTATE_STEP}. If no agent owns the step, that also names its directory on each node. */
     String stepId(int number) {
         return variable("SURESTATE_GROUP") + "." + variable("SURESTATE_INDEX") + "." + number;
     }

@@ -52,6 +52,11 @@ final class LockedSlots implements Slots, AutoCloseable {
     }
 
     @Override
+    public boolean haveOwner() {
+        return false;
+    }
+
+    @Override
     public Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException {
         for (long polls = pollsInQueue(); ; polls++) {
             Optional<StepGrant> grant = tryTake(demand);

@@ -31,6 +31,11 @@ interface Slots {
     /** Waits for all that the step needs. Returns empty once it has waited for so many seconds. */
     Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException;
 
+    /** Returns whether an agent numbers the step, and ends it if srun dies. */
+    default boolean haveOwner() {
+        return true;
+    }
+
     static String request(StepDemand demand, Optional<Integer> seconds) {
         return OwnerProtocol.ACQUIRE + " " + seconds.orElse(-1) + " " + demand.text();
     }

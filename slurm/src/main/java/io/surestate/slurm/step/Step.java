@@ -102,7 +102,7 @@ public final class Step {
         if (grant.isEmpty()) {
             return Immediate.refuse(context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
         }
-        boolean ownerless = slots instanceof LockedSlots;
+        boolean ownerless = !slots.haveOwner();
         int number = grant.get().number();
         PlannedStep step = new PlannedStep(
                 context,

@@ -165,4 +165,25 @@ class MixedStepsTest {
                     .containsExactly(release.compareTo(Release.V0_4_0) > 0 ? "1 2 3 4 5 6 7" : "0 1 1 2 3 2 3");
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V0_5_0", "V0_6_0"})
+    void theRanksOfOldAndNewAgentsFindTheSameStep(Release release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path root)
+            throws Exception {
+        Path project = Files.createDirectory(root.resolve("project"));
+        Files.writeString(project.resolve("job.sh"), """
+                #!/bin/bash -e
+                #SBATCH -N2 -o job.out -t 4
+                srun printenv SURESTATE_STEP | xargs
+                $SSCTL slurm srun --export=NONE printenv SURESTATE_STEP | xargs
+                srun env | grep -c ENCODED || true
+                """);
+        try (SlurmSite site = new SlurmSite(root)) {
+            site.useRelease("n2", release.classPath());
+            site.startNodes(2);
+
+            assertThat(site.run(project, "sbatch -QW job.sh; cat job.out"))
+                    .containsExactly("main.0.0 main.0.0", "main.0.1 main.0.1", "0");
+        }
+    }
 }

@@ -7,7 +7,7 @@ use Step::Gpus qw(number_gpus);
 use Step::Job qw(decode_variables fail scripts_directory task_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(exec_failure exec_failure_code reset_signals);
-use Step::Protocol qw(INPUT_FILE OWNED_INDEX_PREFIX PLAN_FILE STEP_FIELDS_FILE);
+use Step::Protocol qw(INPUT_FILE PLAN_FILE STEP_FIELDS_FILE);
 use Syscalls qw(parent_of);
 
 my ($OF_PLUGINS, $BOUND) = map { $ENV{$_} // '' } qw(SURESTATE_PLUGIN_VARIABLES SURESTATE_BOUND_VARIABLES);
@@ -93,7 +93,7 @@ sub set_environment {
     localize_rank_table(\%given);
     $given{CUDA_DEVICE_ORDER} = 'PCI_BUS_ID' if $self->{renumbered};
     %ENV = (%given, %own, SURESTATE_SCRIPTS => $scripts, SURESTATE_STEP_KEY => $self->{directory}->id, SLURM_TASK_PID => $$);
-    $ENV{SURESTATE_STEP} = $ENV{SURESTATE_STEP_KEY} =~ s/[.]${\ OWNED_INDEX_PREFIX}(\d+[.]\d+)\z/.$1/r;
+    $ENV{SURESTATE_STEP} = $ENV{SURESTATE_STEP_KEY};
     $ENV{PATH} = "$scripts/slurm:$ENV{PATH}:$scripts:" . parent_of($scripts) if index($ENV{PATH} //= '/usr/bin:/bin', "$scripts/slurm") < 0;
     decode_variables();
     $ENV{SLURM_STEP_GPUS} = $ENV{SLURM_JOB_GPUS} if defined $ENV{SLURM_JOB_GPUS};
