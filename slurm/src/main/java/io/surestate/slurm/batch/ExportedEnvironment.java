@@ -22,12 +22,6 @@ import java.util.regex.Pattern;
 
 /** Chooses the submitter's variables that are stored in a job, where everyone who can read the job sees them. */
 public final class ExportedEnvironment {
-    /**
-     * A step's plan sets {@code SURESTATE_STEP} under this name, since nodes ignore the plain one. Agents up to 0.4.0 leave it encoded, and it
-     * must not reach another job from there.
-     */
-    public static final String ENCODED_STEP_VARIABLE = encodedName("SURESTATE_STEP");
-
     /** This matches what describes the submitter's session, account or connection to the cluster. */
     private static final Pattern LOCAL = Pattern.compile(
             "(SURESTATE|SSCTL|SLURMD|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
@@ -68,7 +62,6 @@ public final class ExportedEnvironment {
                 String stored = storedName(name);
                 if (LOCAL.matcher(name).matches()
                         || OF_SLURM_JOB.matcher(name).matches()
-                        || name.equals(ENCODED_STEP_VARIABLE)
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
                         || Names.envNameProblem("", stored).isPresent()
@@ -111,11 +104,9 @@ public final class ExportedEnvironment {
         if (function.matches()) {
             return "SLURM_BASH_FUNC_" + function.group(1);
         }
-        return name.isEmpty() || Names.envNameProblem("", name).isEmpty() ? name : encodedName(name);
-    }
-
-    private static String encodedName(String name) {
-        return StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(UTF_8));
+        return name.isEmpty() || Names.envNameProblem("", name).isEmpty()
+                ? name
+                : StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(UTF_8));
     }
 
     /** Returns the items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */

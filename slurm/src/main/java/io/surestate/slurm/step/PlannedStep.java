@@ -6,6 +6,7 @@ import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.StepGrant;
+import io.surestate.api.step.StepVariable;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.SrunProcess;
@@ -191,12 +192,17 @@ final class PlannedStep {
 
     ByteString planOf(int node, boolean streamed, Optional<PmiExchange> pmi) {
         int part = partOfNode.get(node);
-        return plans.get(part)
+        ByteString plan = plans.get(part)
                 .encode(
                         node,
                         streamed,
                         pmi.map(exchange -> exchange.fields(node, part, job.variable("SLURMD_NODENAME")))
                                 .orElse(List.of()));
+        String visibleId = job.stepId(number());
+        return visibleId.equals(id)
+                ? plan
+                : StepPlan.encode(List.of("variable " + StepVariable.ENCODED_NAME + "=" + visibleId))
+                        .concat(plan);
     }
 
     /** Returns the field that lets a node delete the files of all other earlier steps. */

@@ -220,7 +220,6 @@ final class StepPlan {
         env.keySet().removeAll(Set.of("SLURM_NODEID", "SLURM_GTIDS"));
         env.compute("SLURM_STEP_ID", (name, outer) -> hasStepId() ? Integer.toString(id) : null);
         env.put("SLURM_STEPID", Integer.toString(id));
-        env.put(ExportedEnvironment.ENCODED_STEP_VARIABLE, job.stepId(id));
         env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
         if (job.mode().setsDefaultDistribution()) {
             env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");

@@ -285,8 +285,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 "hidden-2",
                 "DB",
                 "pg://me:hidden@db",
-                ExportedEnvironment.ENCODED_STEP_VARIABLE,
-                "hidden",
                 "SLURM_JOB_ID",
                 "hidden"));
 

@@ -33,6 +33,7 @@ class MixedStepsTest {
                 touch waiting
                 until [ -e upgraded ]; do sleep 0.1; done
                 steps after
+                srun env | grep -c SLURM_ENCODED || true
                 """.formatted(System.getProperty("java.home")));
         try (SlurmSite site = new SlurmSite(root)) {
             site.useRelease("n1", released);
@@ -56,7 +57,8 @@ class MixedStepsTest {
                             "3",
                             "0: after 1: after",
                             "0: after 1: after",
-                            "3");
+                            "3",
+                            "0");
         }
     }
 
@@ -166,24 +168,31 @@ class MixedStepsTest {
         }
     }
 
+    /** The job keeps the programs of the released agent when that is upgraded. */
     @ParameterizedTest
-    @EnumSource(names = {"V0_5_0", "V0_6_0"})
+    @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
     void theRanksOfOldAndNewAgentsFindTheSameStep(Release release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path root)
             throws Exception {
         Path project = Files.createDirectory(root.resolve("project"));
         Files.writeString(project.resolve("job.sh"), """
                 #!/bin/bash -e
-                #SBATCH -N2 -o job.out -t 4
-                srun printenv SURESTATE_STEP | xargs
+                #SBATCH -N2 -o job.out -e errors.out -t 4
+                show() { env | grep -E '^(SURESTATE_STEP=|SLURM_ENCODED)' | cut -d= -f2; test -x $SURESTATE_SCRIPTS/surestate-step; }
+                export -f show; set -o pipefail
+                srun bash -c show | xargs
                 $SSCTL slurm srun --export=NONE printenv SURESTATE_STEP | xargs
-                srun env | grep -c ENCODED || true
+                srun -N1 -n1 -w n2 sh -c 'exit 3' || echo $?
+                touch ready; until [ -e upgraded ]; do sleep 0.1; done
+                srun bash -c show | xargs
                 """);
         try (SlurmSite site = new SlurmSite(root)) {
             site.useRelease("n2", release.classPath());
             site.startNodes(2);
-
-            assertThat(site.run(project, "sbatch -QW job.sh; cat job.out"))
-                    .containsExactly("main.0.0 main.0.0", "main.0.1 main.0.1", "0");
+            site.run(project, "sbatch -Q job.sh; until [ -e ready ]; do [ -n \"$(squeue -h)\" ]; sleep 1; done");
+            site.upgradeAgent("n2");
+            assertThat(site.run(
+                            project, "touch upgraded; until [ -z \"$(squeue -h)\" ]; do sleep 0.1; done; cat job.out"))
+                    .containsExactly("main.0.0 main.0.0", "main.0.1 main.0.1", "3", "main.0.3 main.0.3");
         }
     }
 }

@@ -67,7 +67,10 @@ final class ExecAdmission {
         int cores = state.allocation(task.getNode(), task.getAllocationId())
                 .map(allocation -> allocation.getClaim().getCoresCount())
                 .orElse(0);
-        return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId(), cores);
+        String agentVersion = state.node(task.getNode())
+                .map(entry -> entry.node().getStatus().getAgentVersion())
+                .orElse("");
+        return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId(), cores, agentVersion);
     }
 
     /** A step makes an Exec for each of its nodes, so a named task is looked up, and only one without an allocation is searched for. */
