@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Runs the quickstart's steps and aborts on the first unexpected result. Not thread-safe. */
 final class Scenario {
@@ -79,7 +80,8 @@ final class Scenario {
                 START_MAX,
                 () -> status(session).filter(seen -> seen.getNodesReady() == NODES));
         steps.report("ready: " + status.getLeaderId() + " is the leader, both nodes share this machine");
-        steps.detail(TopologyTree.of(NodeLists.all(session)).show());
+        steps.detail(TopologyTree.of(await("the nodes", () -> NodeLists.all(session)))
+                .show());
     }
 
     private JobMonitor submit(Session session) {
@@ -88,7 +90,9 @@ final class Scenario {
                 .setHeader(session.header(""))
                 .setJob(requested)
                 .build();
-        Job job = session.call(JobsGrpc.getSubmitJobMethod(), request).getJob();
+        // Each try has the same request id, so the job is submitted once.
+        Job job = await("the submission", () -> session.call(JobsGrpc.getSubmitJobMethod(), request))
+                .getJob();
         steps.report("submitted " + job.getName() + ", a gang of four ("
                 + plan.directory().resolve("job").resolve(JobFile.NAME) + ")");
         JobMonitor gang = new JobMonitor(session, job.getUid(), until, steps);
@@ -147,11 +151,11 @@ final class Scenario {
 
     private void showHistory(Session session, JobMonitor gang) {
         steps.report("its history, from the ledger:");
-        steps.detail(JobEvents.table(JobEvents.events(session, gang.uid())));
+        steps.detail(JobEvents.table(await("the job's history", () -> JobEvents.events(session, gang.uid()))));
     }
 
     private void compareDigests(Session session) {
-        status(session);
+        until.found("the cluster's status", STEP_MAX, () -> status(session));
         List<Digests.Line> lines =
                 new Digests(connection, plan.credentials(), plan.servers(), until).atCommonRevision();
         steps.report("state digests of the three servers at revision "
@@ -161,6 +165,11 @@ final class Scenario {
             throw CliException.refused("UNEXPECTED_RESULT: the digests differ (expected: equal)");
         }
         steps.report("equal");
+    }
+
+    /** Repeats a call that times out, as it can on a busy machine. */
+    private <T> T await(String what, Supplier<T> call) {
+        return until.found(what, STEP_MAX, () -> Optional.of(call.get()));
     }
 
     private static Optional<GetStatusResponse> status(Session session) {
