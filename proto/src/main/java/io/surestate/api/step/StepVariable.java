@@ -34,7 +34,7 @@ public final class StepVariable {
             my $text = do { local $/; open my $file, '<', $path or die "$name: $!\\n"; <$file> };
             $text =~ s/\\Q$old/$new/ or exec $path, @ARGV;
             *0 = \\$path;
-            eval "$text; 1" or die $@;
+            eval "#line 1 $name\\n$text; 1" or die $@;
             """;
 
     private StepVariable() {}
