@@ -70,22 +70,34 @@ final class SimStream {
         lastToServerMillis = inOrder(lastToServerMillis);
         world.events().after(lastToServerMillis - world.events().nowMillis(), "", () -> {
             if (!broken) {
-                atServer(hub -> handle(hub, message));
+                receive(message);
             }
         });
     }
 
+    private void receive(AgentMessage message) {
+        if (message.hasHello()) {
+            hello = message.getHello();
+        } else if (message.hasHeartbeat()) {
+            world.network()
+                    .at(
+                            server.id(),
+                            () -> renewAheadOfLoop(message.getHeartbeat().getSequence()));
+        }
+        atServer(hub -> handle(hub, message));
+    }
+
+    /** A request thread does this, also while the leader loop is held up. */
+    private void renewAheadOfLoop(long sequence) {
+        if (server.life() == serverLife) {
+            server.core().ifPresent(core -> core.agents().renewAheadOfLoop(serverEnd, hello, sequence));
+        }
+    }
+
     private void handle(AgentHub hub, AgentMessage message) {
         switch (message.getBodyCase()) {
-            case HELLO -> {
-                hello = message.getHello();
-                hub.hello(serverEnd, hello);
-            }
-            case HEARTBEAT -> {
-                hub.renewWhileRegistering(
-                        serverEnd, hello, message.getHeartbeat().getSequence());
-                hub.heartbeat(serverEnd, message.getHeartbeat());
-            }
+            case HELLO -> hub.hello(serverEnd, message.getHello());
+            case HEARTBEAT -> hub.heartbeat(serverEnd, message.getHeartbeat());
             case REPORT -> hub.report(serverEnd, message.getReport());
             case EVIDENCE ->
                 throw new IllegalArgumentException("agent message: evidence (expected: none in a simulation)");

@@ -97,7 +97,7 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
     }
 
     private void heartbeat(WireLink link, Heartbeat heartbeat) {
-        link.hello.ifPresent(hello -> hub.renewWhileRegistering(link, hello, heartbeat.getSequence()));
+        link.hello.ifPresent(hello -> hub.renewAheadOfLoop(link, hello, heartbeat.getSequence()));
         hub.onLoop(() -> hub.heartbeat(link, heartbeat));
     }
 

@@ -5,6 +5,7 @@ import io.surestate.api.v1.AttestationEvidence;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.OutputRequest;
 import io.surestate.api.v1.ServerMessage;
@@ -60,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #report} becomes a log command, and is acknowledged only after it was applied. A closed stream proves nothing:
  * {@code FailureDetector} goes by missed heartbeats alone.
  *
- * <p>Everything but {@link #renewWhileRegistering} happens on the leader loop.
+ * <p>Everything but {@link #renewAheadOfLoop} happens on the leader loop.
  */
 public final class AgentHub implements Controller {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -181,14 +182,17 @@ public final class AgentHub implements Controller {
     }
 
     /** From now on the node's lease is not renewed: the state will say so only once the suspicion is applied here. */
-    void suspicionProposed(String node) {
-        suspicions.add(node);
+    void suspicionProposed(Node node) {
+        suspicions.add(node.getName());
         leases.suspicionProposed(node);
-        Optional.ofNullable(sessions.get(node)).ifPresent(AgentSession::withholdLease);
+        Optional.ofNullable(sessions.get(node.getName())).ifPresent(AgentSession::withholdLease);
     }
 
-    void suspicionDecided(String node) {
-        suspicions.remove(node);
+    void suspicionDecided(Node node, boolean applied) {
+        suspicions.remove(node.getName());
+        if (applied) {
+            leases.suspicionApplied(node);
+        }
     }
 
     /** First message of a stream. */
@@ -302,8 +306,9 @@ public final class AgentHub implements Controller {
 
     private void drop(AgentSession session, Refused reason) {
         sessions.remove(session.node(), session);
-        byLink.remove(session.link());
+        // The stream ends first, or another thread could take it for one that is still registering.
         session.link().refuse(reason);
+        byLink.remove(session.link());
     }
 
     private static Refused refused(CommandOutcome committed) {
@@ -314,12 +319,15 @@ public final class AgentHub implements Controller {
     }
 
     /**
-     * Answers a heartbeat that arrives before its stream has a session, from any thread. After a failover all agents register at
-     * once, so a lease that waited for the log or for the leader loop could expire on a healthy node.
+     * Answers a heartbeat from any thread, if its stream has no session yet or the one before it has no answer. Agents that
+     * waited for a busy leader loop would time out and register again, which keeps the loop busy until their leases expire.
      */
-    public void renewWhileRegistering(AgentLink link, Hello hello, long sequence) {
-        if (!byLink.containsKey(link)) {
+    public void renewAheadOfLoop(AgentLink link, Hello hello, long sequence) {
+        AgentSession session = byLink.get(link);
+        if (session == null) {
             leases.renewWithoutSession(link, hello, sequence);
+        } else if (session.isUnansweredBefore(sequence)) {
+            leases.renewAheadOfLoop(session, sequence);
         }
     }
 

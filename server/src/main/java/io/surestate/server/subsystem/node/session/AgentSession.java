@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A registered agent's present stream. Leader loop only. */
+/** A registered agent's present stream. Only the leader loop changes it, except in {@link #acknowledgedAheadOfLoop}. */
 final class AgentSession {
     private static final Logger LOG = LoggerFactory.getLogger(AgentSession.class);
 
@@ -37,10 +37,17 @@ final class AgentSession {
     /** A suspicion was proposed after the last clearance, and so follows it in the log. */
     private boolean suspectedAgain;
 
+    private volatile long lastAcknowledgedOnLoop;
+    private volatile long lastAcknowledgedAhead = Long.MIN_VALUE;
+
     AgentSession(AgentLink link, Hello hello, long epoch) {
         this.link = link;
         this.hello = hello;
         this.epoch = epoch;
+    }
+
+    Hello hello() {
+        return hello;
     }
 
     String node() {
@@ -122,7 +129,21 @@ final class AgentSession {
                 .build());
     }
 
+    /** Returns whether the heartbeat before this one has no answer yet. Any thread may call this. */
+    boolean isUnansweredBefore(long sequence) {
+        return sequence - 1 > Math.max(lastAcknowledgedOnLoop, lastAcknowledgedAhead);
+    }
+
+    /** An acknowledgement also answers all earlier heartbeats. Any thread may call this. */
+    void acknowledgedAheadOfLoop(long sequence) {
+        lastAcknowledgedAhead = sequence;
+    }
+
     void acknowledgeHeartbeat(long sequence, long leaseMillis, int featureLevel, Collection<DiagnosisOrder> orders) {
+        if (sequence <= lastAcknowledgedAhead && orders.isEmpty()) {
+            return;
+        }
+        lastAcknowledgedOnLoop = sequence;
         link.send(ServerMessage.newBuilder()
                 .setHeartbeatAck(HeartbeatAck.newBuilder()
                         .setSequence(sequence)

@@ -117,7 +117,7 @@ public final class FailureDetector implements Controller {
         if (!inFlight.add(node.getName())) {
             return;
         }
-        hub.suspicionProposed(node.getName());
+        hub.suspicionProposed(node);
         String reason = "no heartbeat for " + hub.silenceNanos() / NANOS_PER_MILLI + " ms";
         LOG.info("Node {} suspected: {}", node.getName(), reason);
         Envelope.Builder command = Envelope.newBuilder()
@@ -127,7 +127,7 @@ public final class FailureDetector implements Controller {
                         .setReason(reason));
         proposals.propose(command, (outcome, failure) -> {
             inFlight.remove(node.getName());
-            hub.suspicionDecided(node.getName());
+            hub.suspicionDecided(node, outcome != null);
         });
     }
 

@@ -6,6 +6,7 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.DiagnosisOrder;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.Heartbeat;
@@ -63,6 +64,13 @@ class AgentHubTest {
 
         long timesPlaced() {
             return messages.stream().filter(ServerMessage::hasDesired).count();
+        }
+
+        List<Long> acknowledged() {
+            return messages.stream()
+                    .filter(ServerMessage::hasHeartbeatAck)
+                    .map(message -> message.getHeartbeatAck().getSequence())
+                    .toList();
         }
 
         List<Long> leases() {
@@ -254,9 +262,110 @@ class AgentHubTest {
         assertThat(link.leases()).endsWith(LoneServer.LEASE_MILLIS);
     }
 
+    @Test
+    void aStalledLeaderLoopLeavesNoTwoHeartbeatsInARowUnanswered() {
+        Heard link = register("n1", "a");
+        arrive(link, 6);
+        assertThat(link.acknowledged()).containsExactly(2L, 4L, 6L);
+        assertThat(link.leases()).containsOnly(LoneServer.LEASE_MILLIS);
+        server.settle();
+        assertThat(link.acknowledged()).as("after the loop has caught up").containsExactly(2L, 4L, 6L);
+    }
+
+    @Test
+    void aLeaderLoopThatKeepsUpAnswersEachHeartbeatItself() {
+        Heard link = register("n1", "a");
+        for (int answered = 0; answered < 3; answered++) {
+            arrive(link, 1);
+            assertThat(link.acknowledged()).hasSize(answered);
+            server.settle();
+        }
+        assertThat(link.acknowledged()).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void aDiagnosisOrderIsDeliveredThoughItsHeartbeatWasAnsweredAheadOfTheLoop() {
+        Heard link = new Heard();
+        AgentSession session = new AgentSession(link, LoneServer.hello("n1", "a", 4), 1);
+        DiagnosisOrder order = DiagnosisOrder.newBuilder().setId(7).build();
+        session.acknowledgedAheadOfLoop(2);
+        session.acknowledgeHeartbeat(1, LoneServer.LEASE_MILLIS, 1, List.of(order));
+        assertThat(link.messages)
+                .flatExtracting(message -> message.getHeartbeatAck().getDiagnoseList())
+                .containsExactly(order);
+    }
+
+    @Test
+    void noLeaseIsRenewedAheadOfTheLoopWithoutAQuorumOrUnderASuspicion() {
+        Heard link = register("n1", "a");
+        server.log().hold();
+        server.advance(2 * SILENCE_MILLIS);
+        arrive(link, 2);
+        assertThat(link.leases()).as("once the suspicion is proposed").isEmpty();
+        server.log().release();
+        server.log().confirmReads(false);
+        server.settle();
+        server.log().confirmReads(true);
+        arrive(link, 2);
+        assertThat(link.leases()).as("once it is applied").isEmpty();
+        server.settle();
+        assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_READY);
+        server.log().confirmReads(false);
+        arrive(link, 2);
+        assertThat(link.leases()).as("without a quorum").containsOnly(0L);
+    }
+
+    /** The desired state of that session may list tasks whose devices were given away meanwhile. */
+    @Test
+    void aSessionOfAnEarlierEpochGetsNoLeaseAheadOfTheLoop() {
+        Heard earlier = register("n1", "a");
+        hub.hello(new Heard(), LoneServer.hello("n1", "a", 4));
+        server.applyAheadOfAnswers();
+        arrive(earlier, 2);
+        assertThat(earlier.leases()).isEmpty();
+    }
+
+    @Test
+    void aClearedNodeGetsLeasesAheadOfTheLoopAgain() {
+        Heard link = register("n1", "a");
+        server.advance(2 * SILENCE_MILLIS);
+        beat(link);
+        arrive(link, 2);
+        assertThat(link.leases()).containsExactly(0L, LoneServer.LEASE_MILLIS);
+        assertThat(leasesWhileRegistering(LoneServer.hello("n1", "a", 4))).containsExactly(LoneServer.LEASE_MILLIS);
+    }
+
+    @Test
+    void aSuspicionOfUnknownOutcomeWithholdsLeasesUntilARegistrationIsApplied() {
+        Heard link = register("n1", "a");
+        Hello hello = LoneServer.hello("n1", "a", 4);
+        server.log().hold();
+        server.advance(SILENCE_MILLIS + 500);
+        server.log().timeOut();
+        server.log().release();
+        server.advance(LoneServer.HEARTBEAT_MILLIS);
+        assertThat(state("n1")).as("by the second proposal").isEqualTo(NodeState.NODE_STATE_SUSPECTED);
+        beat(link);
+        assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_READY);
+        assertThat(leasesWhileRegistering(hello)).isEmpty();
+        hub.hello(new Heard(), hello);
+        server.core().applyLoop().drain();
+        assertThat(leasesWhileRegistering(hello)).containsExactly(LoneServer.LEASE_MILLIS);
+    }
+
+    /** Hands over heartbeats of node n1 as the gRPC service does, and leaves them in the queue of the leader loop. */
+    private void arrive(Heard link, int heartbeats) {
+        for (int i = 0; i < heartbeats; i++) {
+            Heartbeat heartbeat =
+                    Heartbeat.newBuilder().setSequence(++link.sequence).build();
+            hub.renewAheadOfLoop(link, LoneServer.hello("n1", "a", 4), heartbeat.getSequence());
+            hub.onLoop(() -> hub.heartbeat(link, heartbeat));
+        }
+    }
+
     private List<Long> leasesWhileRegistering(Hello hello) {
         Heard link = new Heard();
-        hub.renewWhileRegistering(link, hello, 1);
+        hub.renewAheadOfLoop(link, hello, 1);
         return link.leases();
     }
 
