@@ -87,18 +87,21 @@ final class Mutants {
                         6,
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
-                        "the lease of a suspected node is renewed", 6,
+                        "the lease of a suspected node is renewed",
+                        6,
                         List.of(server(
                                 "subsystem.node.session.AgentHub",
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
                                 "boolean withheld = false;"))),
                 new Mutant(
-                        "the lease of a suspected node is renewed while it registers", 1,
+                        "the lease of a suspected node is renewed while it registers",
+                        1,
                         List.of(
                                 server("subsystem.node.session.LeaseGrants", "exclude(node);", ""),
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
-                        "the lease of a suspected node is renewed ahead of the leader loop", 39,
+                        "the lease of a suspected node is renewed ahead of the leader loop",
+                        39,
                         List.of(server(
                                 "subsystem.node.session.LeaseGrants",
                                 "renewableNode(session.hello())",
