@@ -50,7 +50,7 @@ final class Mutants {
                                 "if (entry.revision() % 97 != 0) { kept.put(entry.revision(), added); }"))),
                 new Mutant(
                         "a command of a leader that was replaced takes effect",
-                        5,
+                        10,
                         List.of(core("Core", "if (term != 0 && term != context.term()) {", "if (term < 0) {"))),
                 new Mutant(
                         "the outcome of a request is forgotten",
@@ -70,7 +70,7 @@ final class Mutants {
                                         .ifPresent(place -> txn.release(place, reason));"""))),
                 new Mutant(
                         "a named place that is evicted is free at once",
-                        3,
+                        5,
                         List.of(core(
                                 "ledger.Evictor",
                                 "txn.move(allocation, AllocationState.ALLOCATION_STATE_RELEASING, \"evicted: \" + reason);",
@@ -116,7 +116,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        78,
+                        76,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
@@ -130,11 +130,11 @@ final class Mutants {
                                 "if (view.revision() < 0) {"))),
                 new Mutant(
                         "a watch of a tenant looks for new jobs in the old state",
-                        2,
+                        7,
                         List.of(NOTIFIES_BEFORE_PUBLISHING)),
                 new Mutant(
                         "an agent is sent the old tasks and never the new ones",
-                        1,
+                        2,
                         List.of(
                                 NOTIFIES_BEFORE_PUBLISHING,
                                 server(
@@ -166,14 +166,14 @@ final class Mutants {
                                         "nominated ? node.capacity() : node.free()"))),
                 new Mutant(
                         "a hold never ends by itself",
-                        2,
+                        3,
                         List.of(core(
                                 "ledger.Holds",
                                 "expire(txn, hold);\n            } else {",
                                 ";\n            } else {"))),
                 new Mutant(
                         "a sealed request takes effect",
-                        2,
+                        3,
                         List.of(core(
                                 "request.RequestDeduplicator",
                                 "if (known.getSealed()) {",
