@@ -135,7 +135,7 @@ class OperatorIT {
         site.awaitReason("Ready", "Reconciled");
         assertThat(restartedLeader).containsExactly(false, false, true);
         assertThat(steps).last().asString().contains("RAISE_FEATURE_LEVEL");
-        assertThat(status().getMeta().getFeatureLevel()).isEqualTo(12);
+        assertThat(status().getMeta().getFeatureLevel()).isEqualTo(13);
         assertThat(node("gpu-1").getStatus().getAgentVersion()).isEqualTo(Site.CURRENT);
         assertThat(job("long").getTasks(0).getPid()).isEqualTo(pid);
         site.kubectl("delete surestatejob long");

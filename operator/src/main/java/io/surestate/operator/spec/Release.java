@@ -21,7 +21,8 @@ public record Release(String version, int featureLevel) {
             new Release("0.4.0", 9),
             new Release("0.5.0", 10),
             new Release("0.6.0", 11),
-            new Release("0.7.0", 12));
+            new Release("0.7.0", 12),
+            new Release("0.8.0", 13));
 
     private static final int SECRETS_LEVEL = 8;
     private static final int SNP_LAUNCH_RULES_LEVEL = 9;

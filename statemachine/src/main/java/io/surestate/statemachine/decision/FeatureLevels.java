@@ -273,7 +273,7 @@ public final class FeatureLevels {
     public static final int CLOCK_STEP_ROWS = 12;
 
     /** This is the highest level whose entries this build applies, and that of new clusters. */
-    public static final int NEWEST = 12;
+    public static final int NEWEST = 13;
 
     private FeatureLevels() {}
 
