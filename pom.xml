@@ -41,10 +41,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <jgit.version>7.8.0.202609011348-r</jgit.version>
-    <zstd-jni.version>1.5.7-28</zstd-jni.version>
+    <jgit.version>7.8.1.202611041320-r</jgit.version>
+    <zstd-jni.version>1.5.7-29</zstd-jni.version>
     <commons-io.version>2.20.0</commons-io.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -56,26 +56,26 @@
     <gson.version>2.14.0</gson.version>
     <guava.version>33.6.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <hipparchus.version>4.0.1</hipparchus.version>
-    <jackson.version>2.23.0</jackson.version>
+    <hipparchus.version>4.0.3</hipparchus.version>
+    <jackson.version>2.23.1</jackson.version>
     <jdeb.version>1.15</jdeb.version>
-    <jetty.version>12.1.13</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <junit.version>5.14.5</junit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.17.4</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <operator-sdk.version>5.2.3</operator-sdk.version>
     <oshi.version>7.5.0</oshi.version>
     <packager.version>0.21.0</packager.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <progressbar.version>0.10.1</progressbar.version>
+    <progressbar.version>0.10.2</progressbar.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <re2j.version>1.8</re2j.version>
