@@ -121,10 +121,8 @@
       -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF -Xep:WakelockReleasedDangerously:OFF
       -Xep:WithSignatureDiscouraged:OFF
     </lint.foreign>
-    <!-- NullAway only looks at @NullMarked packages; generated protobuf code carries no nulls by contract. -->
-    <!-- FutureReturnValueIgnored: chains end in whenComplete, which handles success and failure alike. -->
-    <lint.sources>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${lint.foreign}</lint.sources>
-    <!-- Error Prone takes more time than the compiler itself: it reads the tests only in CI, or with -Pci. -->
+    <!-- The profile lint replaces these arguments of the compiler with Error Prone. -->
+    <lint.sources>-Xlint:all,-processing</lint.sources>
     <lint.tests>-Xlint:all,-processing</lint.tests>
 
     <!-- Most tests end before the optimizing compiler pays for itself. Simulations, which compute for minutes, use it. -->
@@ -504,32 +502,11 @@
             <removeUnusedImports />
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format-check</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>process-sources</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
           <compilerArgs>
             <arg>-Xlint:all,-processing</arg>
             <arg>-Werror</arg>
@@ -634,11 +611,75 @@
       <properties>
         <!-- One pass keeps both cores busy: tests of clusters wait while other modules compile. -->
         <groups>none() | safety | smoke</groups>
-        <!-- Tests need no annotations. -->
-        <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
         <release.skip>false</release.skip>
         <!-- These tests wait for leases and elections half of the time, so it takes four to keep two cores busy. -->
         <testkit.forks>4</testkit.forks>
+      </properties>
+    </profile>
+    <!-- The formatter's check and Error Prone, which take longer than the compiler itself. CI and .ci/lint run them. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- NullAway only looks at @NullMarked packages; generated protobuf code carries no nulls by contract. -->
+        <!-- FutureReturnValueIgnored: chains end in whenComplete, which handles success and failure alike. -->
+        <lint.sources>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${lint.foreign}</lint.sources>
+        <!-- Tests need no annotations. -->
+        <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-check</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>process-sources</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- .ci/test names the source of a test class. The modules that lack it do not compile their tests. -->
+    <profile>
+      <id>untested-module</id>
+      <activation>
+        <property>
+          <name>tested.source</name>
+        </property>
+        <file>
+          <missing>${basedir}/src/test/java/${tested.source}</missing>
+        </file>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
     <!-- Every test: mvn verify -Plong -->
