@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
             "",
             "With --pairs it runs your command, usually a collective, on pairs of whole nodes instead. It then pairs each suspect with a node that passed, and names those that fail or are far slower twice. If the command prints the bus bandwidth as nccl-tests does, that is compared too. The exit code is 1 unless all nodes pass.",
             "",
-            "An admin can also test cordoned and drained nodes. They stay closed to other jobs.",
+            "Cordoned and drained nodes are not tested, unless an admin names their domain or gives --include-cordoned. They stay closed to other jobs.",
             "",
             "Examples:",
             "  ssctl node test gpu-1",
@@ -109,6 +109,12 @@ public final class NodeTestCommand extends ClusterCommand {
     private boolean cordon;
 
     @Option(
+            names = "--include-cordoned",
+            description =
+                    "Test the named nodes even if they are cordoned or drained, as is done for those of a domain. Needs the role admin.")
+    private boolean includeCordoned;
+
+    @Option(
             names = "--expect-devices",
             paramLabel = "KIND[:MODEL]:COUNT",
             split = ",",
@@ -152,9 +158,10 @@ public final class NodeTestCommand extends ClusterCommand {
         refuseWithoutPairs("--cordon", cordon);
         refuseWithoutPairs("--time-limit", timeLimit.isPresent());
         refuseWithoutPairs("--min-bandwidth", minBandwidth.isPresent());
-        DeviceInventory inventory = select(session, lists);
+        Selection selection = select(session, lists);
+        DeviceInventory inventory = selection.inventory();
         List<TestedNode> nodes = read(session, inventory.tested());
-        List<NodeResult> probed = new ProbeRuns(context, session, Privileges.of(session), options).run(nodes);
+        List<NodeResult> probed = new ProbeRuns(context, session, selection.privileges(session), options).run(nodes);
         List<NodeResult> results = IntStream.range(0, nodes.size())
                 .mapToObj(i -> probed.get(i).with(inventory.check(nodes.get(i).node())))
                 .toList();
@@ -185,14 +192,15 @@ public final class NodeTestCommand extends ClusterCommand {
         OptionalDouble least = minBandwidth.stream()
                 .mapToDouble(text -> BusBandwidth.parse("--min-bandwidth", text))
                 .findAny();
-        DeviceInventory inventory =
+        Selection selection =
                 select(session, pairs.stream().filter(list -> !list.isEmpty()).toList());
+        DeviceInventory inventory = selection.inventory();
         if (inventory.tested().size() < 2) {
             throw CliException.usage(
                     Names.message("--pairs", String.join(",", inventory.tested()), "at least two nodes"));
         }
         List<TestedNode> nodes = read(session, inventory.tested());
-        Privileges privileges = Privileges.of(session);
+        Privileges privileges = selection.privileges(session);
         Map<String, Object> peerKeys = new LinkedHashMap<>();
         nodes.stream()
                 .filter(node -> withoutRun(node, inventory, privileges).isEmpty())
@@ -258,8 +266,15 @@ public final class NodeTestCommand extends ClusterCommand {
         }
     }
 
+    /** Holds the selected nodes, and those among them that are tested even if they are cordoned. */
+    private record Selection(DeviceInventory inventory, Set<String> despiteCordon) {
+        Privileges privileges(Session session) {
+            return Privileges.of(session, despiteCordon);
+        }
+    }
+
     /** Selects the nodes of the lists and of the domains. */
-    private DeviceInventory select(Session session, List<String> hostLists) {
+    private Selection select(Session session, List<String> hostLists) {
         if (hostLists.isEmpty() && !domains.isGiven()) {
             throw CliException.usage("NODES: missing (expected: names, --domain or --domain-of)");
         }
@@ -268,9 +283,10 @@ public final class NodeTestCommand extends ClusterCommand {
         Set<String> names = names(hostLists);
         List<Node> cluster =
                 NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
-        domains.among(cluster).forEach(node -> names.add(node.getName()));
+        List<String> inDomains = domains.among(cluster).stream().map(Node::getName).toList();
+        names.addAll(inDomains);
         requireFew(names);
-        return new DeviceInventory(expected, cluster, names);
+        return new Selection(new DeviceInventory(expected, cluster, names), Set.copyOf(includeCordoned ? names : inDomains));
     }
 
     private List<TestedNode> read(Session session, Set<String> names) {

@@ -94,7 +94,7 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
         Optional<String> closed = CordonedNodes.obstacle(status)
                 .map(why -> "The node is " + why + ", so it takes no test.")
                 .or(() -> privileges
-                        .missingForCordons()
+                        .missingForCordon(name())
                         .map(missing -> "The node is cordoned, and a test there needs " + missing
                                 + ". To open it to all jobs, run ssctl node "
                                 + (status.getCordon().getDrain() ? "undrain " : "uncordon ") + name() + "."));

@@ -11,6 +11,7 @@ import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.PoolPhase;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,16 +148,18 @@ class NodeResultTest {
 
     @Test
     void aCordonedNodeSaysWhyItIsSkipped() {
-        Privileges admin = new Privileges(12, true);
+        Privileges admin = new Privileges(12, true, Set.of(node.getName()));
         node.getStatusBuilder()
                 .setState(NodeState.NODE_STATE_READY)
                 .getCordonBuilder()
                 .setDrain(true);
         assertThat(tested().unavailable(admin)).isEmpty();
-        assertThat(tested().unavailable(new Privileges(11, true)).orElseThrow())
+        assertThat(tested().unavailable(new Privileges(11, true, Set.of(node.getName()))).orElseThrow())
                 .contains("feature level 12", "undrain");
-        assertThat(tested().unavailable(new Privileges(12, false)).orElseThrow())
+        assertThat(tested().unavailable(new Privileges(12, false, Set.of(node.getName()))).orElseThrow())
                 .contains("role admin");
+        assertThat(tested().unavailable(new Privileges(12, true, Set.of("other"))).orElseThrow())
+                .contains("--include-cordoned");
         node.getStatusBuilder().getHealthBuilder().setRepairId(7);
         assertThat(tested().unavailable(admin).orElseThrow()).contains("in repair");
         node.getStatusBuilder().getPoolMemberBuilder().setPhase(PoolPhase.POOL_PHASE_STOPPING);

@@ -107,6 +107,12 @@ class NodePairsTest {
             List<String> before = reasons.get();
             api.submit(Api.shellJob("user", 1, "true"));
 
+            for (String byName : List.of("n1 n2", "--pairs n1,n2 -- touch " + directory.resolve("loaded"))) {
+                UserShell.Result skipped = shell.run("ssctl node test " + byName);
+                assertThat(skipped.output()).contains("--include-cordoned");
+                assertThat(skipped.exitCode()).isOne();
+            }
+            assertThat(directory.resolve("loaded")).doesNotExist();
             assertThat(shell.run("ssctl node test --domain r7").output())
                     .containsPattern("(?s)n1 +devices.*n2 +devices.*n3 +devices");
             String slow =
@@ -115,22 +121,22 @@ class NodePairsTest {
                             .output())
                     .containsPattern("n1 +slow")
                     .contains("2 of 3 nodes passed", "n1 keeps the cordon");
-            assertThat(shell.run("ssctl node test --pairs n1,n2" + slow).output())
+            assertThat(shell.run("ssctl node test --include-cordoned --pairs n1,n2" + slow).output())
                     .contains("n1,n2: There was nothing to compare");
             assertThat(shell.run("ssctl node test --pairs --domain r7 --min-bandwidth 400Gbps" + slow)
                             .output())
                     .containsPattern("n1 +slow .*--min-bandwidth is 50")
                     .contains("2 of 3 nodes passed");
-            assertThat(shell.run("ssctl node test --pairs n2,n3 --min-bandwidth 1GB/s -- true")
+            assertThat(shell.run("ssctl node test --include-cordoned --pairs n2,n3 --min-bandwidth 1GB/s -- true")
                             .output())
                     .contains("printed no bus bandwidth", "0 of 2");
-            assertThat(shell.run("ssctl node test --pairs n2,n3 --expect-devices npu:8 -- true")
+            assertThat(shell.run("ssctl node test --include-cordoned --pairs n2,n3 --expect-devices npu:8 -- true")
                             .output())
                     .containsPattern("n2 +failed .*npu:8 is expected");
 
             // One test runs and one waits for it, while ssctl and the leader are killed.
             shell.run(
-                    "ssctl node test --pairs n1,n2 -- sh -c 'touch %1$s/started; until [ -e %1$s/go ]; do sleep 0.1; done' & until [ -e %1$s/started ]; do sleep 0.1; done; kill -9 $!"
+                    "ssctl node test --include-cordoned --pairs n1,n2 -- sh -c 'touch %1$s/started; until [ -e %1$s/go ]; do sleep 0.1; done' & until [ -e %1$s/started ]; do sleep 0.1; done; kill -9 $!"
                             .formatted(directory));
             Job.Builder next = Api.shellJob("next", 1, "true").toBuilder();
             next.getSpecBuilder()
