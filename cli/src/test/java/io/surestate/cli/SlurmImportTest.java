@@ -376,10 +376,12 @@ class SlurmImportTest {
     }
 
     @Test
-    void maxSwitchWaitMakesNoOtherGangWait() throws IOException {
+    void maxSwitchWaitLimitsTheWaitAndMakesNoOtherGangWait() throws IOException {
         CommandRun run = runImport(text -> text.replace(
                 "PriorityDecayHalfLife", "SchedulerParameters=defer,max_switch_wait=900\nPriorityDecayHalfLife"));
         assertThat(run.out()).contains("defer", "max_switch_wait=900", "SBATCH_WAIT4SWITCH");
+        assertThat(imported("queuesettings/").getQueuesettings().getMaxDomainWaitMillis())
+                .isEqualTo(900_000);
         assertThat(imported("queuesettings/").getQueuesettings().getDomainWaitMillis())
                 .isZero();
     }

@@ -22,6 +22,7 @@ import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.SettingLevel;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -53,6 +54,13 @@ public final class QueueSettingsCommand extends ClusterCommand {
             description =
                     "How long a gang waits for one domain if neither it nor its classes say; 0s to 365d. A new cluster has 0s.")
     private Optional<String> domainWait = Optional.empty();
+
+    @Option(
+            names = "--max-domain-wait",
+            paramLabel = "DURATION",
+            description =
+                    "No gang waits longer for few domains, whatever it or its classes say; 0s to 365d. A new cluster has 365d.")
+    private Optional<String> maxDomainWait = Optional.empty();
 
     @Option(
             names = "--user-fair-share",
@@ -101,9 +109,8 @@ public final class QueueSettingsCommand extends ClusterCommand {
     protected int execute(Session session) {
 
         slurmEdition.ifPresent(edition -> checkEdition(session, edition));
-        if (domainWait.isPresent()) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.DOMAIN_WAIT, "for --domain-wait");
-        }
+        domainWait.ifPresent(given -> require(session, SettingLevel.DOMAIN_WAIT, "--domain-wait"));
+        maxDomainWait.ifPresent(given -> require(session, SettingLevel.MAX_DOMAIN_WAIT, "--max-domain-wait"));
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -112,7 +119,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
                     + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (Stream.of(starvationLimit, halfLife, domainWait, needsLevel, slurmEdition)
+        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, needsLevel, slurmEdition)
                 .anyMatch(Optional::isPresent)) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
@@ -120,6 +127,8 @@ public final class QueueSettingsCommand extends ClusterCommand {
             strictSlurm.map(Truth.TRUE::equals).ifPresent(changed::setStrictSlurm);
             slurmEdition.ifPresent(changed::setSlurmEdition);
             domainWait.ifPresent(text -> changed.setDomainWaitMillis(Times.domainWaitMillis("--domain-wait", text)));
+            maxDomainWait.ifPresent(
+                    text -> changed.setMaxDomainWaitMillis(Times.domainWaitMillis("--max-domain-wait", text)));
             limitExternalSchedulers.map(Truth.TRUE::equals).ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
@@ -142,6 +151,11 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                         settings.getDomainWaitMillis() == 0
                                                 ? ""
                                                 : Ages.length(settings.getDomainWaitMillis()))
+                                .pair(
+                                        "Longest domain wait:",
+                                        settings.hasMaxDomainWaitMillis()
+                                                ? Ages.length(settings.getMaxDomainWaitMillis())
+                                                : "")
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
                                 .pair(
@@ -158,7 +172,11 @@ public final class QueueSettingsCommand extends ClusterCommand {
         SlurmEditions.problem("--slurm-edition", edition).ifPresent(problem -> {
             throw CliException.usage(problem);
         });
-        ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SLURM_EDITIONS, "for --slurm-edition");
+        require(session, SettingLevel.SLURM_EDITION, "--slurm-edition");
+    }
+
+    private static void require(Session session, SettingLevel setting, String option) {
+        ClusterLevel.of(session.status().getMeta()).require(setting.level(), "for " + option);
     }
 
     private static String edition(Session session) {

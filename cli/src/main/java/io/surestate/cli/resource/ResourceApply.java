@@ -18,8 +18,12 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.output.OutputOption;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.QueueSettingsKind;
+import io.surestate.statemachine.resource.SettingLevel;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,15 +104,11 @@ public final class ResourceApply extends ClusterCommand {
                     "ILLEGAL_STATE: jobclass: exclusive, which older servers ignore (expected: a cluster at feature level "
                             + FeatureLevels.CLASS_CHOICES + ")");
         }
-        if (resources.stream().anyMatch(resource -> resource.getQueuesettings().hasSlurmEdition())) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SLURM_EDITIONS, "for slurmEdition");
-        }
-        if (resources.stream()
-                .anyMatch(resource -> resource.getQueuesettings().getDomainWaitMillis() != 0
-                        || resource.getJobclass().hasDomainWaitMillis()
-                        || DomainWaits.isStated(resource.getService().getTemplate()))) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.DOMAIN_WAIT, "for domainWait");
-        }
+        resources.stream()
+                .flatMap(ResourceApply::settings)
+                .min(Comparator.naturalOrder())
+                .ifPresent(setting ->
+                        ClusterLevel.of(session.status().getMeta()).require(setting.level(), "for " + setting.key()));
         int level = FeatureLevels.SNP_LAUNCH_RULES;
         if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)
                 && session.status().getMeta().getFeatureLevel() < level) {
@@ -116,5 +116,14 @@ public final class ResourceApply extends ClusterCommand {
                     "ILLEGAL_STATE: attestation: minLaunchTcb, requireAliasCheck or mitigations, which older servers ignore (expected: a cluster at feature level "
                             + level + ")");
         }
+    }
+
+    private static Stream<SettingLevel> settings(ConfigResource resource) {
+        return Stream.of(
+                        QueueSettingsKind.highestSetting(resource.getQueuesettings()),
+                        SettingLevel.highestIn(resource.getJobclass()),
+                        Optional.of(SettingLevel.DOMAIN_WAIT)
+                                .filter(setting -> DomainWaits.isStated(resource.getService().getTemplate())))
+                .flatMap(Optional::stream);
     }
 }

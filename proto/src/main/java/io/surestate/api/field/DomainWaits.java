@@ -20,6 +20,17 @@ public final class DomainWaits {
 
     /** Returns the job's longest wait, given all classes by name. */
     public static long millis(JobSpec spec, Map<String, JobClass> classes, QueueSettings settings) {
+        return Math.min(wantedMillis(spec, classes, settings), maxMillis(settings));
+    }
+
+    /** Returns the longest wait that the cluster allows. */
+    public static long maxMillis(QueueSettings settings) {
+        return settings.hasMaxDomainWaitMillis()
+                ? settings.getMaxDomainWaitMillis()
+                : SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX;
+    }
+
+    private static long wantedMillis(JobSpec spec, Map<String, JobClass> classes, QueueSettings settings) {
         if (spec.hasDomainWaitMillis()) {
             return spec.getDomainWaitMillis();
         }
@@ -34,6 +45,15 @@ public final class DomainWaits {
 
     /** Describes a wait that is out of range. */
     public static Optional<String> problem(long millis) {
-        return Ranges.durationProblem("domainWait", millis, 0, SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX);
+        return problem("domainWait", millis);
+    }
+
+    /** Describes a longest wait that is out of range. */
+    public static Optional<String> maxProblem(long millis) {
+        return problem("maxDomainWait", millis);
+    }
+
+    private static Optional<String> problem(String key, long millis) {
+        return Ranges.durationProblem(key, millis, 0, SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX);
     }
 }

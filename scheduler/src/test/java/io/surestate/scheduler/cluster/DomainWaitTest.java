@@ -242,4 +242,24 @@ class DomainWaitTest {
                         .distinct())
                 .hasSize(1);
     }
+
+    @ParameterizedTest
+    @CsvSource({"25, 0", "60, 0", "90, 30", "600, 300", "7200, 1200"})
+    void theWaitEndsInTimeForTheDeadline(long slackSeconds, long startSeconds) {
+        long deadline = START + 10 * HOUR + slackSeconds * 1_000;
+        run("gang", 4, spec -> spec.setDomainWaitMillis(20 * MINUTE).setDeadlineMillis(deadline));
+        cluster.pass(HOUR);
+        assertThat(cluster.startOf("gang")).isEqualTo(startSeconds * 1_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "10, 10", "40, 30"})
+    void theClustersLongestWaitAlsoLimitsQueuedJobs(long longest, long start) {
+        run("gang", 4, spec -> spec.setDomainWaitMillis(30 * MINUTE));
+        Envelope.Builder command = Envelope.newBuilder();
+        command.getSetQueueSettingsBuilder().getSettingsBuilder().setMaxDomainWaitMillis(longest * MINUTE);
+        cluster.cluster.apply(command);
+        cluster.pass(HOUR);
+        assertThat(cluster.startOf("gang")).isEqualTo(start * MINUTE);
+    }
 }

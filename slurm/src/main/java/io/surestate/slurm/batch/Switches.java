@@ -8,6 +8,7 @@ import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -19,11 +20,30 @@ final class Switches {
 
     static void applyTo(
             JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        applySwitches(spec, options, cluster, submitter);
+        options.get(JobOption.IMMEDIATE.ifDeclared())
+                .filter(seconds -> missingLevel(cluster).isEmpty())
+                .ifPresent(seconds -> endInTime(spec, Long.parseLong("0" + seconds)));
+    }
+
+    /** A job with {@code --immediate} keeps half of that time to start anywhere, and inherits no wait of its class or the cluster. */
+    private static void endInTime(JobSpec.Builder spec, long patienceSeconds) {
+        long unstated = spec.getMaxDomains() > 0 ? SchedulingLimits.DOMAIN_WAIT_MILLIS_DEFAULT : 0;
+        long wanted = spec.hasDomainWaitMillis() ? spec.getDomainWaitMillis() : unstated;
+        spec.setDomainWaitMillis(Math.min(wanted, Duration.ofSeconds(patienceSeconds / 2).toMillis()));
+    }
+
+    private static Optional<Integer> missingLevel(SbatchJob.ClusterFacts cluster) {
+        return MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.MAX_DOMAINS_FIELD_NUMBER);
+    }
+
+    private static void applySwitches(
+            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         String text = options.get(JobOption.SWITCHES).orElse("");
         if (text.isEmpty()) {
             return;
         }
-        Optional<Integer> missing = MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.MAX_DOMAINS_FIELD_NUMBER);
+        Optional<Integer> missing = missingLevel(cluster);
         if (missing.isPresent()) {
             submitter.warn("--switches is ignored below feature level " + missing.get());
             return;

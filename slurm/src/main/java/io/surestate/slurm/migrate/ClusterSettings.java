@@ -1,11 +1,14 @@
 package io.surestate.slurm.migrate;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.command.input.Times;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Converts the cluster-wide keys of {@code slurm.conf}, and explains those that remain. */
@@ -14,6 +17,7 @@ final class ClusterSettings {
     private static final long HALF_LIFE_MILLIS_DEFAULT = Duration.ofDays(7).toMillis();
     private static final long HALF_LIFE_MILLIS_MAX = Duration.ofDays(365).toMillis();
 
+    private static final Pattern MAX_SWITCH_WAIT = Pattern.compile("\\bmax_switch_wait=(\\d{1,10})\\b");
     private static final String MEMORY_IS_ENFORCED =
             "Memory is always allocated and enforced, by default up to 1 GiB for each CPU. Set defaultMemoryPerCpu in the classes.";
     /** Slurm reads these files if they lie beside its configuration. */
@@ -35,8 +39,14 @@ final class ClusterSettings {
             decay.report(HALF_LIFE, "Usage always decays; the half-life is now 365 days.");
             halfLife = HALF_LIFE_MILLIS_MAX;
         }
-        return ClusterQueueSettings.newBuilder()
-                .setHalfLifeMillis(halfLife)
+        ClusterQueueSettings.Builder settings = ClusterQueueSettings.newBuilder();
+        Matcher maxSwitchWait = MAX_SWITCH_WAIT.matcher(conf.peek("schedulerparameters"));
+        if (maxSwitchWait.find()) {
+            settings.setMaxDomainWaitMillis(Math.min(
+                    Duration.ofSeconds(Long.parseLong(maxSwitchWait.group(1))).toMillis(),
+                    SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX));
+        }
+        return settings.setHalfLifeMillis(halfLife)
                 .setUserFairShare(conf.weight("fairshare") > 0)
                 .setStrictSlurm(true)
                 .build();
@@ -96,7 +106,7 @@ final class ClusterSettings {
         }));
     }
 
-    /** Slurm's {@code max_switch_wait} does not become the cluster's {@code domainWait}, which would make every gang wait. */
+    /** Slurm's {@code max_switch_wait} becomes {@code maxDomainWait}. As the cluster's {@code domainWait}, it would make every gang wait. */
     private static void reportSchedulerParameters(Entry entry) {
         String key = "schedulerparameters";
         if (!entry.peek(key).contains("max_switch_wait=")) {
@@ -106,8 +116,8 @@ final class ClusterSettings {
             entry.report(
                     key,
                     word,
-                    word.startsWith("max_switch_wait=")
-                            ? "A job waits for the time in its --switches, or else for 5 minutes. Export SBATCH_WAIT4SWITCH for another default; see use/placement.md."
+                    MAX_SWITCH_WAIT.matcher(word).matches()
+                            ? "It limits the wait as maxDomainWait, but --switches without a time waits at most 5 minutes. Export SBATCH_WAIT4SWITCH for another default; see use/placement.md."
                             : Advice.ofCluster(key));
         }
     }

@@ -78,4 +78,23 @@ class SwitchesTest {
         assertThat(List.of(sbatch("-N4"), waitOf(salloc), waitOf(srun), sbatch("--switches=4@4")))
                 .containsExactly("1 60", "2 120", "3 180", "4 240");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "12, --switches=1 --immediate, 1 0",
+        "12, --switches=1@30 --immediate=1, 1 0",
+        "12, --switches=1@30 --immediate=60, 1 30",
+        "12, --switches=1@1 --immediate=9000, 1 60",
+        "12, --switches=1 --immediate=9000, 1 300",
+        "12, --immediate=60, 0 0",
+        "11, --immediate, 0"
+    })
+    void theWaitEndsInTimeForImmediate(int featureLevel, String line, String wait) {
+        level = featureLevel;
+        List<String> words = List.of(line.split(" ", -1));
+        SlurmOptions srun = SbatchOptions.SRUN.parse(words);
+        SbatchOptions.completeForSrun(srun, submitter);
+        SlurmOptions salloc = SbatchOptions.mergeForSalloc(SbatchOptions.SALLOC.parse(words), submitter);
+        assertThat(List.of(waitOf(salloc), waitOf(srun))).containsOnly(wait);
+    }
 }

@@ -272,6 +272,18 @@ public final class FeatureLevels {
     /** The history of capacity records when the wall clock steps back. */
     public static final int CLOCK_STEP_ROWS = 12;
 
+    /** The deadline of a drain, a budget or a lost attestation stops an elastic gang whole if its first task must go. */
+    public static final int FIRST_TASK_STAYS = 13;
+
+    /** An elastic gang that fails soon after a preemption took some of its tasks is requeued as preempted. */
+    public static final int FAILURE_AFTER_PREEMPTION = 13;
+
+    /** The rest of a broken slice stays until the scheduler has a use for its leaving. */
+    public static final int BROKEN_SLICES_STAY = 13;
+
+    /** The cluster can limit every wait for few domains. */
+    public static final int MAX_DOMAIN_WAIT = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

@@ -33,10 +33,9 @@ public final class JobClassKind extends ResourceKind<JobClass> {
 
     @Override
     public int levelOf(JobClass jobClass) {
-        if (jobClass.hasDomainWaitMillis()) {
-            return FeatureLevels.DOMAIN_WAIT;
-        }
-        return jobClass.getExclusive() ? FeatureLevels.CLASS_CHOICES : level();
+        return SettingLevel.highestIn(jobClass)
+                .map(SettingLevel::level)
+                .orElseGet(() -> jobClass.getExclusive() ? FeatureLevels.CLASS_CHOICES : level());
     }
 
     @Override

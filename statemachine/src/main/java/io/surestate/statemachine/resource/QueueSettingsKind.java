@@ -9,7 +9,6 @@ import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.statemachine.decision.Caller;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import java.util.Collection;
 import java.util.Optional;
@@ -44,21 +43,18 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
             require(SlurmEditions.problem("slurmEdition", requested.getSlurmEdition()));
         }
         require(DomainWaits.problem(requested.getDomainWaitMillis()));
+        require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
         return object(row(requested));
     }
 
     @Override
     public int levelOf(ClusterQueueSettings settings) {
-        if (settings.getDomainWaitMillis() != 0) {
-            return FeatureLevels.DOMAIN_WAIT;
-        }
-        if (settings.hasSlurmEdition()) {
-            return FeatureLevels.SLURM_EDITIONS;
-        }
-        if (settings.getLimitExternalSchedulers()) {
-            return FeatureLevels.EXTERNAL_LIMITS;
-        }
-        return settings.getUserFairShare() || settings.getStrictSlurm() ? FeatureLevels.JOB_CLASSES : level();
+        return highestSetting(settings).map(SettingLevel::level).orElseGet(this::level);
+    }
+
+    /** Returns the setting of the highest level that the object would store. */
+    public static Optional<SettingLevel> highestSetting(ClusterQueueSettings settings) {
+        return SettingLevel.highestIn(row(settings));
     }
 
     /** A file that names no edition keeps the present one. */
@@ -103,6 +99,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         if (object.getDomainWaitMillis() != 0) {
             row.setDomainWaitMillis(object.getDomainWaitMillis());
         }
+        if (object.hasMaxDomainWaitMillis()) {
+            row.setMaxDomainWaitMillis(object.getMaxDomainWaitMillis());
+        }
         if (object.hasSlurmEdition()) {
             row.setSlurmEdition(object.getSlurmEdition());
         }
@@ -123,6 +122,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         if (row.getDomainWaitMillis() != 0) {
             object.setDomainWaitMillis(row.getDomainWaitMillis());
+        }
+        if (row.hasMaxDomainWaitMillis()) {
+            object.setMaxDomainWaitMillis(row.getMaxDomainWaitMillis());
         }
         if (row.hasSlurmEdition()) {
             object.setSlurmEdition(row.getSlurmEdition());

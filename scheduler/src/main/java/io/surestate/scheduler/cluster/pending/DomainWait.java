@@ -6,6 +6,7 @@ import io.surestate.api.field.DomainWaits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.QueueSettings;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 public record DomainWait(int domains, long endMillis, long endTimestamp) {
     private static final DomainWait NONE = new DomainWait(0, Long.MAX_VALUE, Long.MAX_VALUE);
 
+    /** The wait ends at least this long before the last start that meets the deadline, which allows for a change of leader. */
+    private static final long DEADLINE_MARGIN_MILLIS = 60_000;
+
     /** Returns the wait of a job at this cluster time. */
     public static DomainWait of(ClusterState state, Job job, long clusterMillis) {
         JobSpec spec = job.getSpec();
@@ -35,10 +39,20 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
         if (millis == 0 || (!DomainWaits.isStated(spec) && isApart(meta, job))) {
             return NONE;
         }
-        long end = eligibleMillis(meta, job) + millis;
+        long eligible = eligibleMillis(meta, job);
+        long end = eligible + Math.min(millis, allowedByDeadline(spec, eligible + meta.getWallOffsetMillis()));
         return end <= clusterMillis
                 ? NONE
                 : new DomainWait(Math.max(1, spec.getMaxDomains()), end, end + meta.getWallOffsetMillis());
+    }
+
+    /** The job keeps half of the time in which it must start, since other nodes may not be free at once. */
+    private static long allowedByDeadline(JobSpec spec, long eligibleTimestamp) {
+        if (spec.getDeadlineMillis() == 0) {
+            return Long.MAX_VALUE;
+        }
+        long slack = spec.getDeadlineMillis() - spec.getTimeLimitMillis() - eligibleTimestamp;
+        return Math.min(slack / 2, slack - DEADLINE_MARGIN_MILLIS);
     }
 
     /** A draft has no recorded time, nor has a running job or one that was queued below feature level 12. */
@@ -63,8 +77,10 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
 
     /** Returns whether both have the same settings as far as they decide waits. */
     static boolean haveSameSettings(ClusterMeta one, ClusterMeta other) {
-        return one.getQueueSettings().getDomainWaitMillis()
-                        == other.getQueueSettings().getDomainWaitMillis()
+        QueueSettings first = one.getQueueSettings();
+        QueueSettings second = other.getQueueSettings();
+        return first.getDomainWaitMillis() == second.getDomainWaitMillis()
+                && DomainWaits.maxMillis(first) == DomainWaits.maxMillis(second)
                 && one.getRulesList().equals(other.getRulesList());
     }
 

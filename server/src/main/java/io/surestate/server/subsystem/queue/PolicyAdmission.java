@@ -66,6 +66,7 @@ final class PolicyAdmission {
         setting("starvationLimit", requested.getStarvationLimitMillis());
         setting("halfLife", requested.getHalfLifeMillis());
         Problems.require(DomainWaits.problem(requested.getDomainWaitMillis()));
+        Problems.require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
         if (requested.hasSlurmEdition()) {
             Problems.range("slurmEdition", requested.getSlurmEdition(), SlurmEditions.FIRST, SlurmEditions.NEWEST);
         }

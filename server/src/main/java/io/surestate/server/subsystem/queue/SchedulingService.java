@@ -57,6 +57,7 @@ import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.resource.SettingLevel;
 import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
@@ -252,18 +253,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     }
 
     private static int levelFor(QueueSettings changed) {
-        if (changed.hasDomainWaitMillis()) {
-            return FeatureLevels.DOMAIN_WAIT;
-        }
-        if (changed.hasSlurmEdition()) {
-            return FeatureLevels.SLURM_EDITIONS;
-        }
-        if (changed.hasLimitExternalSchedulers()) {
-            return FeatureLevels.EXTERNAL_LIMITS;
-        }
-        return changed.hasUserFairShare() || changed.hasStrictSlurm()
-                ? FeatureLevels.JOB_CLASSES
-                : FeatureLevels.TENANTS;
+        return SettingLevel.highestIn(changed).map(SettingLevel::level).orElse(FeatureLevels.TENANTS);
     }
 
     @Override
