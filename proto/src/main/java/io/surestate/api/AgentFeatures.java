@@ -23,6 +23,11 @@ public final class AgentFeatures {
                                 && label.getValue().equals("false"));
     }
 
+    /** Returns whether this node's agent asks a task for a checkpoint when others leave its gang. */
+    public static boolean takesCheckpointRequests(Node node) {
+        return !node.getStatus().getAgentVersion().matches("0\\.[1-7]\\..*");
+    }
+
     public static boolean areSupportedBy(String agentVersion) {
         return !agentVersion.equals(RELEASED_VERSION);
     }

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a task's leading process for checkpoints by a signal: at the policy's interval, and before a planned stop, which then waits for a newer step. A process
+ * Asks a task's leading process for checkpoints by a signal: at the policy's interval, when other tasks leave its gang, and before a planned stop, which then waits for a newer step. A process
  * that does not catch the signal, which would end it, is not asked. Not thread-safe; times in milliseconds on the boot clock.
  */
 public final class CheckpointSignal {
@@ -30,6 +30,12 @@ public final class CheckpointSignal {
     private long stopMillis = -1;
     private long stepBefore;
     private boolean signalled;
+    /** Holds the gang's present request for a checkpoint, which is 0 while no task leaves it. */
+    private long request;
+
+    private long servedRequest;
+    private long committedStep;
+    private long committedBefore;
 
     private CheckpointSignal(Signal signal, boolean contained, CheckpointPolicy policy) {
         this.signal = signal;
@@ -54,11 +60,18 @@ public final class CheckpointSignal {
         };
     }
 
-    /** Asks whenever the interval has passed, counted from the first call. */
+    /** Takes the gang's request for a checkpoint and its committed step. */
+    public void update(DesiredTask task) {
+        request = task.getCheckpointRequest();
+        committedStep = task.getResumeStep();
+    }
+
+    /** Asks whenever the interval has passed, counted from the first call, and once for each request of the gang. */
     public void askRegularly(long nowMillis, ProcessId leader, ProcessTable table) {
         if (nextMillis < 0) {
             nextMillis = nowMillis + intervalMillis;
-        } else if (nowMillis >= nextMillis && stopMillis < 0) {
+        } else if ((nowMillis >= nextMillis || (request != 0 && request != servedRequest)) && stopMillis < 0) {
+            servedRequest = request;
             nextMillis = nowMillis + intervalMillis;
             var unused = ask(leader, table);
         }
@@ -66,12 +79,13 @@ public final class CheckpointSignal {
 
     /**
      * Asks once, at the first call, and tells whether the stop may go on: there is a newer step than at that call, the grace is over, or the process could not
-     * be asked.
+     * be asked. A task that leaves a running gang also waits until the others have a newer step, since its end may interrupt them.
      */
     public boolean mayStop(long nowMillis, ProcessId leader, ProcessTable table, long newestStep) {
         if (stopMillis < 0) {
             stopMillis = nowMillis;
             stepBefore = newestStep;
+            committedBefore = committedStep;
             signalled = ask(leader, table);
             if (!signalled) {
                 LOG.info(
@@ -80,7 +94,8 @@ public final class CheckpointSignal {
                         signal.name());
             }
         }
-        return !signalled || newestStep > stepBefore || nowMillis - stopMillis >= graceMillis;
+        boolean gangHasSaved = request == 0 || committedStep > committedBefore || committedStep >= newestStep;
+        return !signalled || (newestStep > stepBefore && gangHasSaved) || nowMillis - stopMillis >= graceMillis;
     }
 
     private boolean ask(ProcessId leader, ProcessTable table) {

@@ -85,7 +85,7 @@ public final class TaskRunner {
         }
         String id = task.getAllocation().getId();
         cancelUnlaunched(id);
-        if (task.getStopCauseValue() != 0) {
+        if (task.getStopCauseValue() != 0 || task.getCheckpointFirst()) {
             driver.update(task);
         }
         if (task.getCheckpointFirst()) {

@@ -180,6 +180,7 @@ final class ProcessTask {
     void update(DesiredTask task) throws IOException {
         warning.update(task);
         requested.update(task);
+        signal.ifPresent(checkpointSignal -> checkpointSignal.update(task));
         if (task.getStopCauseValue() != 0 && !killer.begun() && BatchSupervisor.runs(desired.getGroup())) {
             directory.markStopCause(task.getStopCause());
         }

@@ -205,6 +205,30 @@ class ProcessDriverTest extends TaskDriverContract {
     }
 
     @Test
+    void aTaskThatLeavesItsGangRunsOnUntilTheOthersHaveTheirCheckpoint() {
+        DesiredTask leaving = requested(Tasks.shell(1, PUBLISH_WHEN_ASKED), 3_600_000, 3_600_000);
+        DesiredTask staying = requested(Tasks.shell(2, PUBLISH_WHEN_ASKED), 3_600_000, 3_600_000);
+        driver().start(leaving);
+        driver().start(staying);
+        Stream.of("a-1", "a-2").forEach(this::awaitReady);
+
+        driver().update(leaving.toBuilder().setCheckpointRequest(7).build());
+        driver().retire("a-1", 5_000);
+        await(d -> report("a-1").getCheckpointStep() == 1);
+        for (int request = 1; request <= 2; request++) {
+            int step = request;
+            driver().update(staying.toBuilder().setCheckpointRequest(request).build());
+            await(d -> report("a-2").getCheckpointStep() == step);
+        }
+        assertThat(report("a-1").getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
+
+        driver().update(leaving.toBuilder().setCheckpointRequest(7).setResumeStep(1).build());
+        awaitState("a-1", TaskState.TASK_STATE_CANCELLED);
+        assertThat(report("a-2").getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
+        assertThat(report("a-2").getCheckpointStep()).isEqualTo(2);
+    }
+
+    @Test
     void aPlannedStopWaitsNoLongerThanItsGraceAndAnyOtherStopNotAtAll() {
         String ignores = "trap : USR1; : >ready; " + ENDLESS;
         driver().start(requested(Tasks.shell(1, ignores), 3_600_000, 300));

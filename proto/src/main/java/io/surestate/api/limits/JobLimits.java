@@ -74,6 +74,9 @@ public interface JobLimits {
     /** A running slice of an elastic gang waits this long for a lost task to be replaced in its domain. */
     long BROKEN_SLICE_WAIT_MILLIS = 10_000;
 
+    /** An elastic gang may take this long to fail from the loss of preempted tasks, since collectives have long timeouts. */
+    long FAILURE_AFTER_PREEMPTION_MILLIS_MAX = 60 * 60_000;
+
     /** The longest backoff through which a gang keeps its allocations. */
     long IN_PLACE_BACKOFF_MILLIS_MAX = 10_000;
 

@@ -30,11 +30,12 @@ import java.util.Optional;
  */
 record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
 
-    static boolean isDue(Job job, long clusterMillis) {
-        return BrokenSlices.hadToStay(job, clusterMillis)
-                && InPlaceRestart.isEnabled(job.getSpec())
+    static boolean isDue(ClusterState state, JobEntry entry, long clusterMillis) {
+        Job job = entry.job();
+        return InPlaceRestart.isEnabled(job.getSpec())
                 && !job.getSpec().getNoRequeue()
-                && !job.hasReplicaOf();
+                && !job.hasReplicaOf()
+                && BrokenSlices.overdue(state, entry, clusterMillis).stream().anyMatch(slice -> !slice.canLeave());
     }
 
     /** @param gang is the request without any joined task */

@@ -93,6 +93,7 @@ public final class ClusterQueue {
     private final Preemptor preemptor;
     private final Successors successors;
     private final Growth growth;
+    private final BrokenSliceRelease brokenSlices;
     private final Replacements replacements;
     private final Preallocator preallocator;
     private final WaitExplainer waits;
@@ -164,7 +165,8 @@ public final class ClusterQueue {
                 explains);
         this.preemptor = new Preemptor(tracker, pending);
         this.successors = new Successors(tracker, pending);
-        this.growth = new Growth(tracker, scheduler, backoff);
+        this.brokenSlices = new BrokenSliceRelease(tracker, pending);
+        this.growth = new Growth(tracker, scheduler, backoff, brokenSlices);
         this.replacements = new Replacements(tracker, scheduler, backoff);
         this.preallocator = new Preallocator(tracker, pending);
         this.waits = new WaitExplainer(pending, preemptor.blocked(), parts.cordoned(), this::head);
@@ -232,7 +234,6 @@ public final class ClusterQueue {
             // Reservations, and what did not fit behind them, were computed from the old end.
             tracker.released();
         }
-        changed |= BrokenGangMove.isDue(job, now);
         preallocator.update(job);
         if (status.getFinishedMillis() != 0) {
             finished(job);
@@ -340,6 +341,7 @@ public final class ClusterQueue {
         wakeAt = Math.min(wakeAt, replacements.wakeAt());
         lastPlanStarted = !gangs.isEmpty();
         gangs = gangs.isEmpty() ? successors.nominate(calendar) : gangs;
+        gangs = gangs.isEmpty() ? brokenSlices.forQueuedJob(calendar, head) : gangs;
         gangs = gangs.isEmpty() && preemptionDue && now >= nextPreemptionAt ? preempt(calendar) : gangs;
         if (gangs.isEmpty()) {
             gangs = growth.grow(calendar, head, signals);

@@ -3,14 +3,11 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
-import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
@@ -69,7 +66,7 @@ final class CordonedStarts {
                 break;
             }
             QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
-                    .place(entry.gang(tracker), entry.accounts(), usage, scope(entry.job(), calendar, head));
+                    .place(entry.gang(tracker), entry.accounts(), usage, OpenNodes.forStart(tracker, entry.job(), calendar, head));
             if (result.placement().isEmpty()) {
                 failures.put(entry.job().getUid(), explain(result.violation()));
                 continue;
@@ -85,16 +82,6 @@ final class CordonedStarts {
         }
         gangs.forEach(gang -> pending.remove(gang.getJobUid()));
         return gangs;
-    }
-
-    private NodeScope scope(Job job, ReservationCalendar calendar, Optional<BackfillReservation> head) {
-        long limit = JobFacts.limit(job);
-        NodeScope open = NodeScope.outside(calendar.closedTo(tracker.tree().path(job.getTenant()), limit))
-                .without(head.filter(other -> !other.job().getUid().equals(job.getUid())
-                                && !other.lendsTo(limit, limit, calendar.now()))
-                        .map(BackfillReservation::reserved)
-                        .orElse(Reserved.NOTHING));
-        return tracker.imex().narrow(tracker.state(), job, open);
     }
 
     private static RequestClass.Failure explain(Optional<TenantUsage.Violation> violation) {

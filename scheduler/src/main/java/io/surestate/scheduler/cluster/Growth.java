@@ -46,6 +46,7 @@ final class Growth {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler;
     private final PlanBackoff backoff;
+    private final BrokenSliceRelease brokenSlices;
     private final GrowthDelays delays = new GrowthDelays();
     /** Holds the last gang of the previous turn. If it is empty, the next turn begins with the first gang. */
     private Optional<PendingJob> cursor = Optional.empty();
@@ -54,10 +55,11 @@ final class Growth {
     /** Holds the timestamp at which the first delay ends, of all turns since the first gang had one. */
     private long delayedUntil = Long.MAX_VALUE;
 
-    Growth(UsageTracker tracker, DefaultScheduler scheduler, PlanBackoff backoff) {
+    Growth(UsageTracker tracker, DefaultScheduler scheduler, PlanBackoff backoff, BrokenSliceRelease brokenSlices) {
         this.tracker = tracker;
         this.scheduler = scheduler;
         this.backoff = backoff;
+        this.brokenSlices = brokenSlices;
     }
 
     /** Returns the timestamp at which to call {@link #grow} again even if nothing changes. */
@@ -87,23 +89,44 @@ final class Growth {
                             || tracker.imex().endsPlan(state, grown.get(grown.size() - 1), grown.size()))) {
                 break;
             }
-            long expires = job.getStatus().getExpiresMillis();
-            long left =
-                    expires == 0 ? QueuedJob.UNLIMITED : expires + state.meta().getWallOffsetMillis() - calendar.now();
-            NodeScope scope = scope(entry, left, calendar, head);
             QuotaAccounts accounts = tracker.rules().accounts(job);
             Optional<GangPlacement> possible = new QuotaPlacer(scheduler, tracker)
                     .place(
                             gang(job, joined(state, entry)),
                             accounts,
                             usage,
-                            withinDomainWait(entry, scope, calendar.now()))
+                            untilItsEnd(entry, calendar, head))
                     .placement();
             // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
             possible.ifPresent(placement -> usage.add(accounts, tracker.held(placement), 1, 0));
             ifWorthwhile(entry, possible, calendar.now()).ifPresent(grown::add);
         }
-        return grown.isEmpty() ? moveBroken(gangs, calendar, head, signals) : grown;
+        List<GangPlacement> plan = grown.isEmpty() ? moveSlice(gangs, calendar, head) : grown;
+        return plan.isEmpty() ? moveBroken(gangs, calendar, head, signals) : plan;
+    }
+
+    /** Returns the nodes that the gang may add for the rest of its time limit. */
+    private NodeScope untilItsEnd(JobEntry entry, ReservationCalendar calendar, Optional<BackfillReservation> head) {
+        long expires = entry.job().getStatus().getExpiresMillis();
+        long left = expires == 0
+                ? QueuedJob.UNLIMITED
+                : expires + tracker.state().meta().getWallOffsetMillis() - calendar.now();
+        return withinDomainWait(entry, scope(entry, left, calendar, head), calendar.now());
+    }
+
+    /** Releases at most one broken slice that fits elsewhere. It joins again in a later turn. */
+    private List<GangPlacement> moveSlice(
+            List<JobEntry> gangs, ReservationCalendar calendar, Optional<BackfillReservation> head) {
+        return gangs.stream()
+                .map(entry -> brokenSlices.toMove(
+                        entry,
+                        joined(tracker.state(), entry),
+                        staying -> gang(entry.job(), staying),
+                        () -> untilItsEnd(entry, calendar, head),
+                        calendar.now()))
+                .filter(plan -> !plan.isEmpty())
+                .findFirst()
+                .orElse(List.of());
     }
 
     private Optional<GangPlacement> ifWorthwhile(JobEntry entry, Optional<GangPlacement> possible, long timestamp) {
@@ -127,7 +150,7 @@ final class Growth {
         BrokenGangMove move = new BrokenGangMove(tracker, scheduler);
         return gangs.stream()
                 .filter(entry -> BrokenGangMove.isDue(
-                        entry.job(), calendar.now() - tracker.state().meta().getWallOffsetMillis()))
+                        tracker.state(), entry, calendar.now() - tracker.state().meta().getWallOffsetMillis()))
                 .flatMap(entry -> move
                         .place(
                                 entry,
@@ -142,12 +165,8 @@ final class Growth {
     /** Returns the nodes that the gang may take for this long. */
     private NodeScope scope(
             JobEntry entry, long millis, ReservationCalendar calendar, Optional<BackfillReservation> head) {
-        NodeScope open = NodeScope.outside(
-                        calendar.closedTo(tracker.tree().path(entry.job().getTenant()), millis))
-                .without(head.filter(reservation -> !reservation.lendsTo(millis, millis, calendar.now()))
-                        .map(BackfillReservation::reserved)
-                        .orElse(Reserved.NOTHING));
-        return tracker.imex().narrowForGrowth(tracker.state(), entry, open);
+        Optional<BackfillReservation> binding = head.filter(other -> !other.lendsTo(millis, millis, calendar.now()));
+        return OpenNodes.forGrowth(tracker, entry, millis, calendar, binding);
     }
 
     /** A gang that started small in order to be on few domains enters no further one until its wait is over. */

@@ -84,12 +84,9 @@ final class Replacements {
 
     private NodeScope scope(JobEntry entry, ReservationCalendar calendar, Optional<BackfillReservation> head) {
         Job job = entry.job();
-        NodeScope open = NodeScope.outside(calendar.closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job)))
-                .without(head.filter(other -> other.job().getSpec().getPriority()
-                                > job.getSpec().getPriority())
-                        .map(BackfillReservation::reserved)
-                        .orElse(Reserved.NOTHING));
-        return tracker.imex().narrowForGrowth(tracker.state(), entry, open);
+        Optional<BackfillReservation> binding = head.filter(
+                other -> other.job().getSpec().getPriority() > job.getSpec().getPriority());
+        return OpenNodes.forGrowth(tracker, entry, JobFacts.limit(job), calendar, binding);
     }
 
     private Optional<GangPlacement> place(Job job, NodeScope scope, NodeSignals signals) {

@@ -8,6 +8,7 @@ import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +79,10 @@ public final class GrowthSearch {
     }
 
     private List<String> requiredLevels(Topology topology) {
-        return Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")
-                .filter(fabric::has)
-                .toList();
+        List<String> levels = new ArrayList<>(GroupRequest.requiredLevels(topology).filter(fabric::has).toList());
+        // The outer level comes first.
+        Collections.reverse(levels);
+        return levels;
     }
 
     private NodeSet bound(NodeSet scope, Topology topology, NodeSet present) {

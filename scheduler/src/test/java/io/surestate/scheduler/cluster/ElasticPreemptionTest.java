@@ -3,7 +3,11 @@ package io.surestate.scheduler.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Node;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.state.Change;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,8 +51,8 @@ class ElasticPreemptionTest extends RackFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 3})
-    void itGivesOnlyTheNodeThatIsNeededWhicheverRankRunsThere(int rank) {
+    @ValueSource(ints = {1, 3})
+    void itGivesOnlyTheNodeThatIsNeededWhicheverLaterRankRunsThere(int rank) {
         start("8", gang(8), 6);
         Job.Builder urgent = urgent(1, 1);
         group(urgent).addNodeSelector("name=" + cluster.nodesOf("gang").get(rank));
@@ -84,6 +88,63 @@ class ElasticPreemptionTest extends RackFixture {
                 AdvanceReservation.newBuilder().setName("r").addNodes("b1").setDurationMillis(TestCluster.HOUR));
         cluster.pass(TestCluster.MINUTE);
         assertThat(cluster.nodesOf("gang")).hasSize(left).doesNotContain("b1");
+        assertThat(stops()).isEqualTo(stops);
+    }
+
+    private void reserve(String node) {
+        cluster.reserve(
+                AdvanceReservation.newBuilder().setName("r").addNodes(node).setDurationMillis(TestCluster.HOUR));
+        cluster.pass(TestCluster.MINUTE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"job, 0, 0", "replica, 0, 0", "reservation, 0, 0", "job, 2, 1", "reservation, 2, 1"})
+    void itStopsWholeIfItsFirstTaskMustGo(String rival, int slice, int rank) {
+        start("8", slice == 0 ? gang(8) : sliced(gang(8), slice), 2);
+        String node = cluster.nodesOf("gang").get(rank);
+        Job.Builder urgent = urgent(1, 1);
+        group(urgent).addNodeSelector("name=" + node);
+        if (rival.equals("replica")) {
+            urgent.getReplicaOfBuilder().setService("chat");
+        }
+
+        if (rival.equals("reservation")) {
+            reserve(node);
+        } else {
+            preempt(urgent);
+        }
+
+        assertThat(stops()).isOne();
+        assertThat(cluster.nodesOf("gang")).isNotEmpty().doesNotContain(node);
+    }
+
+    @Test
+    void itStopsWholeIfTheTaskThatHasBecomeItsFirstMustGo() {
+        start("8", gang(8), 2);
+        List<String> nodes = cluster.nodesOf("gang");
+        cluster.cluster.fence(nodes.get(0), "dead");
+
+        reserve(nodes.get(1));
+
+        assertThat(stops()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7.0, true, 1", "0.7.0, false, 0", "0.8.0, true, 0"})
+    void itStopsWholeIfAnOlderAgentCouldNotAskForItsCheckpoint(String agent, boolean signal, int stops) {
+        Job.Builder job = gang(8);
+        job.getSpecBuilder()
+                .getCheckpointBuilder()
+                .setIntervalMillis(TestCluster.HOUR)
+                .setSignalValue(signal ? CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1_VALUE : 0);
+        start("8", job, 2);
+        List<String> nodes = cluster.nodesOf("gang");
+        Node.Builder node = cluster.state().node(nodes.get(2)).orElseThrow().node().toBuilder();
+        node.getStatusBuilder().setAgentVersion(agent);
+        cluster = new TestCluster(VirtualCluster.of(cluster.state().apply(new Change.NodePut(node.build()))));
+
+        reserve(nodes.get(7));
+
         assertThat(stops()).isEqualTo(stops);
     }
 }

@@ -133,18 +133,69 @@ class MovedSlicesTest extends RackFixture {
     @ParameterizedTest
     @CsvSource({"888, b3, aaaaaaaacccccccc, 0", "888, a3, bbbbbbbbcccccccc, 1", "887, a3, aaaaaaabbbbbbbb, 0"})
     void aRunningElasticGangRestartsOnlyToMoveItsFirstSlice(String free, String lost, String racks, int moves) {
+        breakSlice(free, elastic(), lost);
+
+        assertThat(afterLosing()).isEqualTo(racks);
+        assertThat(cluster.live("gang").getStatus().getMoves()).isEqualTo(moves);
+    }
+
+    private static Job.Builder elastic() {
         Job.Builder job = sliced(gang(16), 8);
         group(job).setMinCount(8);
-        start(free, job);
-        assertThat(afterLosing(lost)).hasSize(15);
+        return job;
+    }
 
+    private void breakSlice(String free, Job.Builder job, String... lost) {
+        int tasks = start(free, job).size();
+        assertThat(afterLosing(lost)).hasSize(tasks - lost.length);
         cluster.pass(JobLimits.BROKEN_SLICE_WAIT_MILLIS);
+        endWait();
+    }
+
+    private void endWait() {
         cluster.cluster.apply(Envelope.newBuilder()
                 .setReconcileJobs(ReconcileJobs.newBuilder()
                         .addJobs(JobReconciliation.newBuilder()
                                 .setJobUid(cluster.live("gang").getUid()))));
+    }
 
-        assertThat(afterLosing()).isEqualTo(racks);
-        assertThat(cluster.live("gang").getStatus().getMoves()).isEqualTo(moves);
+    @Test
+    void theRestOfASliceStaysUntilTheSliceFitsElsewhereAlsoAtTheFullQuotaAndUnderANewLeader() {
+        breakSlice("887", elastic(), "b3");
+        cluster.tenant("t", tenant -> tenant.setMax(TestCluster.devices("gpu", 64)));
+        assertThat(afterLosing()).isEqualTo("aaaaaaaabbbbbbb");
+        cluster = new TestCluster(VirtualCluster.of(cluster.state()));
+
+        finish("c7");
+
+        assertThat(where("gang")).isEqualTo("aaaaaaaacccccccc");
+        assertThat(cluster.live("gang").getStatus().getMoves()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, aaaaaaaa, bbbbbbb", "8, aaaaaaaabbbbbbb, ''"})
+    void theRestOfASliceLeavesForAJobThatCanStartOnItsNodes(int nodes, String gang, String rival) {
+        breakSlice("88", elastic(), "b3");
+        assertThat(afterLosing()).hasSize(15);
+
+        assertThat(run(TestCluster.job("u", "rival", nodes, 4, 0))).isEqualTo(rival);
+
+        assertThat(where("gang")).isEqualTo(gang);
+    }
+
+    @Test
+    void aSliceThatItsSpareCannotCompleteLeavesForAJob() {
+        Job.Builder job = sliced(gang(12), 6);
+        group(job).setMinCount(6).setSpares(1);
+        List<String> nodes = start("77", job);
+        lose(nodes.get(7), nodes.get(8));
+        cluster.pass(JobLimits.BROKEN_SLICE_WAIT_MILLIS);
+        endWait();
+        assertThat(afterLosing()).hasSize(11);
+
+        cluster.run(TestCluster.job("u", "rival", 5, 4, 0));
+
+        assertThat(cluster.runningNames()).contains("rival");
+        assertThat(cluster.nodesOf("gang")).isEqualTo(nodes.subList(0, 6));
     }
 }

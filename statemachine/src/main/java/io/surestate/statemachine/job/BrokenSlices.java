@@ -9,9 +9,11 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.ShrinkOrder;
 import io.surestate.statemachine.state.value.JobState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
@@ -19,9 +21,13 @@ import java.util.stream.Stream;
 
 /**
  * Handles the slices of a running elastic gang that have lost tasks. The scheduler gets some time to replace those in the slice's
- * domain. Then the rest of the slice leaves, so that it can join again as a whole in any domain.
+ * domain. Then the rest of the slice may leave, so that it can join again as a whole in any domain. The scheduler decides when, except
+ * at feature level 12, where it leaves at once.
  */
 public final class BrokenSlices {
+    /** This is why the rest of a slice leaves. */
+    public static final String REASON = "its slice has lost a task";
+
     private BrokenSlices() {}
 
     /** Begins the wait if the slice of this task runs on without it. An external scheduler keeps its slices itself. */
@@ -42,10 +48,48 @@ public final class BrokenSlices {
         return until != 0 && JobState.of(job) == JobState.RUNNING ? until : JobTimers.NEVER;
     }
 
-    /** Returns whether a broken slice could not leave at the end of its wait. That shows in the next wait, which is longer than a first one. */
-    public static boolean hadToStay(Job job, long clusterMillis) {
-        return JobState.of(job) == JobState.RUNNING
-                && job.getStatus().getSliceWaitUntilMillis() - clusterMillis > JobLimits.BROKEN_SLICE_WAIT_MILLIS;
+    /**
+     * A broken slice whose wait is over.
+     *
+     * @param canLeave whether the gang can go on without it, and without the slices before it in the list
+     */
+    public record Slice(TaskGroup group, int number, boolean canLeave) {
+        /** Returns whether this task or spare belongs to the slice. */
+        public boolean has(String groupName, int index) {
+            return groupName.equals(group.getName()) && GroupSize.slice(group, index) == number;
+        }
+    }
+
+    /** Returns the broken slices of a running gang that have waited in vain, in the {@link ShrinkOrder}. */
+    public static List<Slice> overdue(ClusterState state, JobEntry entry, long clusterMillis) {
+        long until = entry.job().getStatus().getSliceWaitUntilMillis();
+        boolean onRequest = state.meta().getFeatureLevel() >= FeatureLevels.BROKEN_SLICES_STAY;
+        // At feature level 12, a slice that could not leave shows in the next wait, which is longer than a first one.
+        boolean waited = (onRequest && until == 0) || until - clusterMillis > JobLimits.BROKEN_SLICE_WAIT_MILLIS;
+        if (!waited || entry.state() != JobState.RUNNING) {
+            return List.of();
+        }
+        return entry.job().getSpec().getGroupsList().stream()
+                .filter(group -> group.getTopology().getSliceTasks() > 1 && ElasticMembership.canShrink(entry, group))
+                .flatMap(group -> broken(state, entry, group).stream())
+                .toList();
+    }
+
+    private static List<Slice> broken(ClusterState state, JobEntry entry, TaskGroup group) {
+        NavigableMap<Integer, String> nodes = ElasticMembership.nodes(entry, group);
+        boolean severalDomains = spansDomains(state, group, nodes);
+        long margin = nodes.size() - GroupSize.min(group);
+        List<Slice> broken = new ArrayList<>();
+        for (int slice : ShrinkOrder.of(state, group, nodes)) {
+            if (tasks(entry, group, slice).anyMatch(task -> task.getState() == TaskState.TASK_STATE_PENDING)) {
+                long rest = tasks(entry, group, slice).filter(ElasticMembership::stays).count();
+                boolean canLeave =
+                        severalDomains && slice != GroupSize.slice(group, nodes.firstKey()) && rest <= margin;
+                margin -= canLeave ? rest : 0;
+                broken.add(new Slice(group, slice, canLeave));
+            }
+        }
+        return broken;
     }
 
     /** Returns whether the gang runs on with an elastic group whose whole slices have less than its minimum. */
@@ -65,7 +109,7 @@ public final class BrokenSlices {
                         .count();
     }
 
-    /** Ends the wait. Another one begins if a broken slice has to stay, since the gang may yet grow. */
+    /** Ends the wait. At feature level 12, another one begins if a broken slice has to stay, since the gang may yet grow. */
     public static void timeIsUp(StateTransaction txn, Job job) {
         boolean remains = false;
         for (TaskGroup group : job.getSpec().getGroupsList()) {
@@ -74,18 +118,15 @@ public final class BrokenSlices {
             }
         }
         JobEdit edit = new JobEdit(txn, entry(txn, job.getUid()).job());
-        edit.status().setSliceWaitUntilMillis(remains ? txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX : 0);
+        boolean waitsAgain = remains && !txn.hasLevel(FeatureLevels.BROKEN_SLICES_STAY);
+        edit.status().setSliceWaitUntilMillis(waitsAgain ? txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX : 0);
         edit.commit();
     }
 
     /** Completes the group's broken slices from their spares or removes them, and returns whether none is left. */
     private static boolean resolve(StateTransaction txn, String uid, TaskGroup group) {
         NavigableMap<Integer, String> nodes = ElasticMembership.nodes(entry(txn, uid), group);
-        boolean severalDomains = nodes.values().stream()
-                        .map(node -> ShrinkOrder.domain(txn.state(), group, node))
-                        .distinct()
-                        .count()
-                > 1;
+        boolean severalDomains = spansDomains(txn.state(), group, nodes);
         boolean resolved = true;
         for (int slice : ShrinkOrder.of(txn.state(), group, nodes)) {
             if (severalDomains && entry(txn, uid).count(TaskState.TASK_STATE_SUCCEEDED) == 0) {
@@ -93,7 +134,8 @@ public final class BrokenSlices {
             }
             if (!missing(txn, uid, group, slice).isEmpty()) {
                 // The other tasks meet at the first one, and might not survive it.
-                resolved &= severalDomains
+                resolved &= !txn.hasLevel(FeatureLevels.BROKEN_SLICES_STAY)
+                        && severalDomains
                         && slice != GroupSize.slice(group, nodes.firstKey())
                         && remove(txn, uid, group, slice);
             }
@@ -101,11 +143,19 @@ public final class BrokenSlices {
         return resolved;
     }
 
+    private static boolean spansDomains(ClusterState state, TaskGroup group, NavigableMap<Integer, String> nodes) {
+        return nodes.values().stream()
+                        .map(node -> ShrinkOrder.domain(state, group, node))
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
     private static boolean remove(StateTransaction txn, String uid, TaskGroup group, int slice) {
         List<Task> rest = tasks(entry(txn, uid), group, slice)
                 .filter(ElasticMembership::stays)
                 .toList();
-        boolean left = Evacuation.leave(txn, rest, "its slice has lost a task");
+        boolean left = Evacuation.leave(txn, rest, REASON);
         if (left) {
             SpareFailover.releaseOfSlice(txn, entry(txn, uid), rest.get(0));
         }

@@ -1,10 +1,12 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
@@ -33,6 +35,26 @@ public final class ElasticMembership {
                 && entry.tasks().stream()
                         .filter(task -> task.getGroup().equals(group.getName()))
                         .noneMatch(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED);
+    }
+
+    /** Returns whether one of these tasks is the first of an elastic group. The others meet there, and might not survive its end. */
+    public static boolean includeFirst(JobEntry entry, List<Task> tasks) {
+        return entry.job().getSpec().getGroupsList().stream()
+                .filter(GroupSize::elastic)
+                .flatMap(group -> staying(entry, group).stream().limit(1))
+                .anyMatch(first -> tasks.stream()
+                        .anyMatch(task ->
+                                task.getIndex() == first.getIndex() && task.getGroup().equals(first.getGroup())));
+    }
+
+    /** Stops a preempted task for good, and records that the gang may yet fail from its loss. */
+    static void preempt(StateTransaction txn, Task task, String reason) {
+        leave(txn, task, reason);
+        if (txn.hasLevel(FeatureLevels.FAILURE_AFTER_PREEMPTION)) {
+            JobEdit edit = edit(txn, task);
+            edit.status().setPreemptedUntilMillis(txn.timeMillis() + JobLimits.FAILURE_AFTER_PREEMPTION_MILLIS_MAX);
+            edit.commit();
+        }
     }
 
     /** Stops a task for good; its gang goes on. */

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.v1.Task;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -29,7 +30,13 @@ public final class Evacuation {
     /** Evacuates the tasks now, stopping the gang if necessary. Ignores a gang that is already stopping. */
     public static void now(StateTransaction txn, List<Task> tasks, String reason) {
         String uid = tasks.get(0).getJobUid();
-        if (JobTransition.EVICT.isAllowedFor(entry(txn, uid).job()) && !shrinkOrUseSpares(txn, tasks, reason)) {
+        JobEntry entry = entry(txn, uid);
+        if (!JobTransition.EVICT.isAllowedFor(entry.job())) {
+            return;
+        }
+        boolean mustRestart =
+                txn.hasLevel(FeatureLevels.FIRST_TASK_STAYS) && ElasticMembership.includeFirst(entry, tasks);
+        if (!(mustRestart ? swap(txn, tasks, reason) : shrinkOrUseSpares(txn, tasks, reason))) {
             whole(txn, uid, reason);
         }
     }

@@ -23,6 +23,10 @@ public final class FailedAttempts {
     /** @param denied whether the node's configuration does not permit the task */
     static void taskFailed(StateTransaction txn, Job job, Task task, boolean denied) {
         String cause = "task " + Tasks.label(task) + " failed: " + ending(task);
+        if (!denied && txn.timeMillis() < job.getStatus().getPreemptedUntilMillis()) {
+            Gang.preempt(txn, job, "the gang did not survive the preemption of some tasks; " + cause);
+            return;
+        }
         RetryPolicy retry = job.getSpec().getRetry();
         FailureClass failure = denied ? FailureClass.DENIED : FailureClass.of(retry, task);
         JobEdit edit = new JobEdit(txn, job);

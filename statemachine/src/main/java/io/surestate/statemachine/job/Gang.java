@@ -172,13 +172,14 @@ public final class Gang {
             return;
         }
         if (ElasticMembership.canDoWithout(entry, task)) {
-            ElasticMembership.leave(txn, task, Tasks.cut("preempted: " + reason));
+            ElasticMembership.preempt(txn, task, Tasks.cut("preempted: " + reason));
         } else {
             preempt(txn, entry.job(), reason);
         }
     }
 
-    private static void preempt(StateTransaction txn, Job job, String reason) {
+    /** Stops a running gang whole and requeues it. */
+    static void preempt(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
         evict(edit, "preempted: " + reason).setPreemptions(job.getStatus().getPreemptions() + 1);
         edit.terminate(EndCode.END_CODE_PREEMPTED);

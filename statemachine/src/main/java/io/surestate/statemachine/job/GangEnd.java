@@ -32,7 +32,7 @@ public final class GangEnd {
             }
         }
         JobEdit edit = new JobEdit(txn, entry.job());
-        edit.transition(end).setPlannedStop(false).setNotBeforeMillis(0).setFinishedMillis(txn.timestampMillis());
+        edit.transition(end).setPlannedStop(false).clearPreemptedUntilMillis().setNotBeforeMillis(0).setFinishedMillis(txn.timestampMillis());
         endRun(txn, edit, entry.tasks(), phase == JobPhase.JOB_PHASE_SUCCEEDED);
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
@@ -74,6 +74,7 @@ public final class GangEnd {
         edit.transition(toNextAttempt(entry, nominatedSlots))
                 .setAttempt(attempt)
                 .setPlannedStop(false)
+                .clearPreemptedUntilMillis()
                 .setNotBeforeMillis(notBeforeMillis);
         endRun(txn, edit, entry.tasks(), false);
         if (txn.hasLevel(FeatureLevels.EARLIER_ATTEMPTS)) {

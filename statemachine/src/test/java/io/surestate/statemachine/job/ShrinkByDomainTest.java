@@ -7,6 +7,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Hello;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.Task;
@@ -110,6 +111,7 @@ class ShrinkByDomainTest {
     @CsvSource({
         "12, aabbcc, 3, 0145",
         "11, aabbcc, 3, 01245",
+        "13, aabbcc, 3, 01245",
         "12, aaaaaa, 3, 01245",
         "12, aabbcc, 1, 02345",
         "12, aabbcc, 35, 0124"
@@ -180,5 +182,57 @@ class ShrinkByDomainTest {
         assertThat(cluster.state().sparesOf(uid))
                 .extracting(Allocation::getNode)
                 .containsExactly(unused);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"13, n0, 0, ''", "13, n0, 1, ''", "13, n1, 0, 02", "12, n0, 0, 12"})
+    void theDeadlineOfADrainStopsTheGangWholeIfItsFirstTaskMustGo(int level, String node, int spares, String staying) {
+        group.setCount(3).setMinCount(1).setSpares(spares);
+        start(level, "aaaa");
+        cluster.run(Commands.drain(node, 1_000));
+        cluster.advance(1_000);
+        cluster.run(Commands.tick());
+        assertThat(members()).isEqualTo(staying);
+        assertThat(cluster.job(uid).getStatus().getPlannedStop()).isEqualTo(staying.isEmpty());
+        assertThat(cluster.state().nominatedFor(uid)).hasSize(3 * spares);
+    }
+
+    private void preemptLastTask() {
+        Task last = cluster.task(uid, 1);
+        cluster.run(Plans.commit(GangPlacement.newBuilder()
+                .addEvictions(Plans.evict(cluster.state()
+                        .allocation(last.getNode(), last.getAllocationId())
+                        .orElseThrow()))));
+        cluster.report(last, TaskState.TASK_STATE_CANCELLED);
+    }
+
+    private void failFirstTask() {
+        cluster.report(cluster.task(uid, 0), TaskState.TASK_STATE_FAILED, report -> report.setExitCode(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"13, -1, 0", "13, 0, 1", "12, -1, 1"})
+    void aFailureSoonAfterAPreemptionUsesNoAttempt(int level, long beyondLimit, int failures) {
+        group.setCount(2).setMinCount(1);
+        spec.getRetryBuilder().setMaxAttempts(9);
+        start(level, "aa");
+        preemptLastTask();
+        cluster.advance(JobLimits.FAILURE_AFTER_PREEMPTION_MILLIS_MAX + beyondLimit);
+        failFirstTask();
+        assertThat(cluster.job(uid).getStatus().getFailures()).isEqualTo(failures);
+        assertThat(cluster.job(uid).getStatus().getPreemptions()).isEqualTo(1 - failures);
+    }
+
+    @Test
+    void aPreemptionExcusesNoFailureOfALaterAttempt() {
+        group.setCount(2).setMinCount(1);
+        spec.getRetryBuilder().setMaxAttempts(1);
+        start(13, "aa");
+        preemptLastTask();
+        failFirstTask();
+        cluster.place(uid);
+        cluster.reportAll(uid, TaskState.TASK_STATE_RUNNING);
+        failFirstTask();
+        assertThat(cluster.job(uid).getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_FAILING);
     }
 }

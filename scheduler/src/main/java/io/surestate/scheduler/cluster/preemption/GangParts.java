@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.preemption;
 
+import io.surestate.api.AgentFeatures;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
@@ -11,6 +12,7 @@ import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.ShrinkOrder;
 import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Divides the allocations of a running gang into the parts that are preempted together: each slice of an elastic group with its
- * spares, and the rest. In an elastic group without slices, each task and each spare is a part. Immutable.
+ * spares, and the rest. In an elastic group without slices, each task and each spare is a part. The gang cannot go on without the
+ * part that has a group's first task, since the others meet there. Immutable.
  */
 final class GangParts {
     private final List<Allocation> all;
@@ -30,12 +33,15 @@ final class GangParts {
     private final List<List<Allocation>> others = new ArrayList<>();
     /** Holds how many tasks each elastic group can lose. */
     private final Map<String, Integer> margins = new TreeMap<>();
+    /** Holds the allocation id of each elastic group's first task. */
+    private final Set<String> firstTasks = new TreeSet<>();
 
     GangParts(ClusterState state, Job job) {
         JobEntry entry = state.job(job.getUid()).orElseThrow();
         this.all = JobFacts.allocations(state, entry);
+        boolean signalsAll = canSignalAll(state, job);
         job.getSpec().getGroupsList().stream()
-                .filter(group -> ElasticMembership.canShrink(entry, group))
+                .filter(group -> signalsAll && ElasticMembership.canShrink(entry, group))
                 .forEach(group -> divide(state, group));
         List<Allocation> rest = all.stream()
                 .filter(one -> !margins.containsKey(one.getTask().getGroup()))
@@ -43,6 +49,14 @@ final class GangParts {
         if (!rest.isEmpty()) {
             others.add(rest);
         }
+    }
+
+    /** An older agent sends the checkpoint signal only to a task that stops, so a gang that needs it there is stopped whole. */
+    private boolean canSignalAll(ClusterState state, Job job) {
+        return job.getSpec().getCheckpoint().getSignalValue() == 0
+                || all.stream()
+                        .flatMap(one -> state.node(one.getNode()).stream())
+                        .allMatch(node -> AgentFeatures.takesCheckpointRequests(node.node()));
     }
 
     private void divide(ClusterState state, TaskGroup group) {
@@ -56,6 +70,9 @@ final class GangParts {
                                 first -> new ArrayList<>())
                         .add(one);
                 if (!AllocationStates.isSpare(one)) {
+                    if (nodes.isEmpty()) {
+                        firstTasks.add(one.getId());
+                    }
                     nodes.put(index, one.getNode());
                 }
             }
@@ -79,7 +96,7 @@ final class GangParts {
         return surplus;
     }
 
-    /** Returns the other parts. A slice among them can still leave in place of a surplus one. */
+    /** Returns the other parts. A slice among them can still leave in place of a surplus one, unless it is the first. */
     List<List<Allocation>> others() {
         return others;
     }
@@ -92,8 +109,16 @@ final class GangParts {
                 .toList();
         Map<String, Integer> left = new TreeMap<>(margins);
         parts.forEach(part -> left.merge(part.get(0).getTask().getGroup(), -tasks(part), Integer::sum));
-        return !parts.isEmpty() && left.values().stream().anyMatch(margin -> margin < 0)
-                ? all
-                : parts.stream().flatMap(List::stream).toList();
+        List<Allocation> ending = parts.stream().flatMap(List::stream).toList();
+        boolean stopsWhole = ending.stream().map(Allocation::getId).anyMatch(firstTasks::contains)
+                || left.values().stream().anyMatch(margin -> margin < 0);
+        return !parts.isEmpty() && stopsWhole ? lastTaskFirst() : ending;
+    }
+
+    /** Tasks leave one by one until the gang is too small. In this order, the first ones still count for the last checkpoint. */
+    private List<Allocation> lastTaskFirst() {
+        List<Allocation> reversed = new ArrayList<>(all);
+        Collections.reverse(reversed);
+        return reversed;
     }
 }

@@ -30,10 +30,12 @@ import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.ApplyContext;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.BrokenSlices;
+import io.surestate.statemachine.job.ElasticMembership;
 import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.ReadyReplicas;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -206,8 +208,12 @@ public final class MigrationLoop implements Controller {
                                         allocation.getTask().getIndex())
                                 .stream())
                 .toList();
-        return Evacuation.shrinkOrUseSpares(trial, leaving, gang.reason())
-                && !BrokenSlices.leaveTooFew(trial.state().job(gang.jobUid()).orElseThrow());
+        if (!Evacuation.shrinkOrUseSpares(trial, leaving, gang.reason())) {
+            return false;
+        }
+        JobEntry after = trial.state().job(gang.jobUid()).orElseThrow();
+        boolean losesFirstTask = after.state() == JobState.RUNNING && ElasticMembership.includeFirst(entry, leaving);
+        return !losesFirstTask && !BrokenSlices.leaveTooFew(after);
     }
 
     private Optional<GangPlacement> elsewhere(

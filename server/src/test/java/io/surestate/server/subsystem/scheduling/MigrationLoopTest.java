@@ -31,6 +31,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MigrationLoopTest {
     private final LoneServer server = LoneServer.leading();
@@ -349,5 +351,22 @@ class MigrationLoopTest {
                 .extracting(Task::getNode)
                 .containsExactly("b2");
         assertThat(status("train").getPhase()).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, JOB_PHASE_RESTARTING", "1, JOB_PHASE_RUNNING"})
+    void aDrainRestartsAnElasticGangOnlyForItsFirstTask(int rank, JobPhase phase) {
+        join("n1", 1);
+        join("n2", 1);
+        Job.Builder job = LoneServer.job("train", 2, 1_000).toBuilder();
+        job.getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
+        server.submit(job.build());
+        server.advance(200);
+
+        drain(nodes("train").get(rank), 0);
+        server.advance(600);
+
+        assertThat(job("train").tasks().get(rank).getState()).isEqualTo(TaskState.TASK_STATE_STOPPING);
+        assertThat(status("train").getPhase()).isEqualTo(phase);
     }
 }

@@ -20,6 +20,8 @@ public final class ChangedNodes implements ApplyListeners {
     private final Map<String, Long> segments = new ConcurrentHashMap<>();
     /** Jobs of which a first task has ended, for which the other tasks of a replica wait. */
     private final Map<String, Long> firstTasks = new ConcurrentHashMap<>();
+    /** Changed jobs that may have {@link CheckpointRequests}, which concern all their nodes. */
+    private final Map<String, Long> checkpointing = new ConcurrentHashMap<>();
 
     @Override
     public void applied(List<AppliedEntry> entries) {
@@ -31,6 +33,8 @@ public final class ChangedNodes implements ApplyListeners {
     private void add(Change change, long revision) {
         if (change instanceof Change.TaskPut put && !put.task().getNode().isEmpty()) {
             revisions.put(put.task().getNode(), revision);
+        } else if (change instanceof Change.JobPut put && CheckpointRequests.mayBeDue(put.job())) {
+            checkpointing.put(put.job().getUid(), revision);
         } else if (change instanceof Change.AllocationPut put) {
             add(put.allocation(), revision);
         } else if (change instanceof Change.AllocationRemoved removed) {
@@ -69,6 +73,7 @@ public final class ChangedNodes implements ApplyListeners {
         revisions.clear();
         segments.clear();
         firstTasks.clear();
+        checkpointing.clear();
     }
 
     /** Takes the nodes whose changes the view at this revision holds; later changes stay. */
@@ -84,6 +89,11 @@ public final class ChangedNodes implements ApplyListeners {
     /** The same for the uids of jobs with named ports of which a first task has ended. */
     List<String> takeFirstTasksUpTo(long revision) {
         return take(firstTasks, revision);
+    }
+
+    /** Takes likewise the uids of jobs that may have a request for a checkpoint. */
+    List<String> takeCheckpointingUpTo(long revision) {
+        return take(checkpointing, revision);
     }
 
     private static List<String> take(Map<String, Long> revisions, long revision) {

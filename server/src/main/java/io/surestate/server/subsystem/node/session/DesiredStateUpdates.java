@@ -4,15 +4,19 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.PowerCap;
+import io.surestate.api.v1.Task;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Sends each agent what its node should run: when the ledger changed it, and again from time to time until the ledger shows that every
@@ -72,13 +76,9 @@ final class DesiredStateUpdates {
     void poll() {
         StateView view = views.newest();
         pending.addAll(changed.takeUpTo(view.revision()));
-        changed.takeFirstTasksUpTo(view.revision()).stream()
-                .flatMap(uid -> view.state().job(uid).stream())
-                .filter(entry -> entry.job().hasReplicaOf())
-                .flatMap(entry -> entry.tasks().stream())
-                .filter(task -> !task.getNode().isEmpty())
-                .forEach(task -> pending.add(task.getNode()));
         GangRanks rankCache = new GangRanks(view.state());
+        notifyGangs(view, changed.takeFirstTasksUpTo(view.revision()), entry -> entry.job().hasReplicaOf());
+        notifyGangs(view, changed.takeCheckpointingUpTo(view.revision()), entry -> entry.tasks().stream().anyMatch(Task::getLeaving));
         changed.takeSegmentsUpTo(view.revision())
                 .forEach(job -> pending.addAll(rankCache.segments().members(job).keySet()));
         long nowNanos = monotonicNanos.getAsLong();
@@ -89,6 +89,15 @@ final class DesiredStateUpdates {
             resendCheckNanos = nowNanos;
             resend(rankCache, nowNanos);
         }
+    }
+
+    private void notifyGangs(StateView view, List<String> uids, Predicate<JobEntry> concerned) {
+        uids.stream()
+                .flatMap(uid -> view.state().job(uid).stream())
+                .filter(concerned)
+                .flatMap(entry -> entry.tasks().stream())
+                .filter(task -> !task.getNode().isEmpty())
+                .forEach(task -> pending.add(task.getNode()));
     }
 
     private void resend(GangRanks rankCache, long nowNanos) {

@@ -144,7 +144,7 @@ final class DesiredTasks {
                         rankCache.state(),
                         entry.job(),
                         task,
-                        desired(entry, rankCache.group(entry, task.getGroup()), task, allocation)))
+                        desired(entry, rankCache, task, allocation)))
                 .map(task -> TaskEditions.forStart(rankCache.state().meta(), task))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task
@@ -206,19 +206,21 @@ final class DesiredTasks {
                 .build();
     }
 
-    private static DesiredTask desired(JobEntry entry, TaskGroup group, Task task, Allocation allocation) {
+    private static DesiredTask desired(JobEntry entry, GangRanks rankCache, Task task, Allocation allocation) {
         Job job = entry.job();
+        long checkpointRequest = rankCache.checkpointRequest(entry);
 
         DesiredTask.Builder desired = DesiredTask.newBuilder()
                 .setAllocation(allocation)
                 .setJobName(job.getName())
                 .setTenant(job.getTenant())
-                .setGroup(group)
+                .setGroup(rankCache.group(entry, task.getGroup()))
                 .setOnLeaseEnd(allocation.getOnLeaseEnd())
                 .setResumeStep(job.getStatus().getCheckpoint().getStep())
                 .setStarted(started(task.getState()))
                 .setStop(allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
-                .setCheckpointFirst(job.getStatus().getPlannedStop())
+                .setCheckpointFirst(job.getStatus().getPlannedStop() || (task.getLeaving() && checkpointRequest != 0))
+                .setCheckpointRequest(checkpointRequest)
                 .setIgnoreCordons(job.getSpec().getIgnoreCordons())
                 .setGraceMillis(graceMillis(job.getSpec()))
                 .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);

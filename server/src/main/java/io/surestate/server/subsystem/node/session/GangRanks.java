@@ -33,6 +33,7 @@ final class GangRanks {
     private final Segments segments;
     private final Map<String, Ranks> known = new HashMap<>();
     private final Map<String, TaskGroup> groups = new HashMap<>();
+    private final Map<String, Long> checkpointRequests = new HashMap<>();
 
     GangRanks(ClusterState state) {
         this.state = state;
@@ -56,6 +57,13 @@ final class GangRanks {
 
     Ranks of(JobEntry job) {
         return known.computeIfAbsent(job.job().getUid(), uid -> assignRanks(job));
+    }
+
+    /** Returns the gang's {@link CheckpointRequests request for a checkpoint}. */
+    long checkpointRequest(JobEntry job) {
+        return CheckpointRequests.mayBeDue(job.job())
+                ? checkpointRequests.computeIfAbsent(job.job().getUid(), uid -> CheckpointRequests.of(state, job))
+                : 0;
     }
 
     /** A group as its tasks see it: the count of an elastic one is that of its present members. */

@@ -1,0 +1,178 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.statemachine.job.BrokenSlices;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.AllocationStates;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Takes the rest of a broken slice from its elastic gang, if the slice fits elsewhere or a queued job can start on its nodes. Until
+ * then the gang keeps those tasks. Not thread-safe.
+ */
+final class BrokenSliceRelease {
+    /** This many jobs of each tenant and priority are looked at, and this many different requests are tried. */
+    private static final int CANDIDATES_MAX = 32;
+
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+
+    /** Holds what is left of a slice. */
+    private record Rest(JobEntry gang, BrokenSlices.Slice slice, List<Allocation> allocations) {}
+
+    BrokenSliceRelease(UsageTracker tracker, PendingJobs pending) {
+        this.tracker = tracker;
+        this.pending = pending;
+    }
+
+    /**
+     * Releases a slice of this gang that could then join again whole.
+     *
+     * @param request makes the gang's request for growth from the tasks that have joined
+     */
+    List<GangPlacement> toMove(
+            JobEntry gang,
+            List<PendingGang.Joined> joined,
+            Function<List<PendingGang.Joined>, PendingGang> request,
+            Supplier<NodeScope> scope,
+            long timestamp) {
+        if (gang.count(TaskState.TASK_STATE_STOPPING) > 0) {
+            // A slice that is leaving has the first claim on what is free.
+            return List.of();
+        }
+        for (Rest rest : rests(gang, timestamp)) {
+            PendingGang without = request.apply(joined.stream()
+                    .filter(task -> !rest.slice().has(task.group(), task.index()))
+                    .toList());
+            TaskGroup group = rest.slice().group();
+            long placed = place(views(), List.of(rest), without, tracker.rules().accounts(gang.job()), scope.get())
+                    .filter(task -> task.getGroup().equals(group.getName()) && !GroupSize.isSpare(group, task.getIndex()))
+                    .count();
+            if (placed >= group.getTopology().getSliceTasks()) {
+                return release(rest);
+            }
+        }
+        return List.of();
+    }
+
+    /** Releases a slice whose nodes a queued job needs to start. */
+    List<GangPlacement> forQueuedJob(ReservationCalendar calendar, Optional<BackfillReservation> head) {
+        ClusterState state = tracker.state();
+        List<Rest> rests = pending.size() == 0
+                ? List.of()
+                : state.growing().stream()
+                        .flatMap(growing -> state.job(growing.uid()).stream())
+                        .filter(gang -> JobFacts.isOwn(gang.job()))
+                        .flatMap(gang -> rests(gang, calendar.now()).stream())
+                        .toList();
+        if (rests.isEmpty()) {
+            return List.of();
+        }
+        FutureViews views = views();
+        for (PendingJobs.Entry job : candidates(calendar.now())) {
+            PendingGang request = job.gang(tracker).smallest();
+            NodeScope scope = OpenNodes.forStart(tracker, job.job(), calendar, head);
+            Set<String> nodes = place(views, rests, request, job.accounts(), scope)
+                    .map(Placement::getNode)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            List<Rest> wanted = rests.stream()
+                    .filter(rest -> rest.allocations().stream().anyMatch(one -> nodes.contains(one.getNode())))
+                    .toList();
+            // A job that fits once other tasks have stopped needs no further nodes.
+            if (!wanted.isEmpty()
+                    && place(views, List.of(), request, job.accounts(), scope).findAny().isEmpty()) {
+                return release(wanted.get(0));
+            }
+        }
+        return List.of();
+    }
+
+    private List<PendingJobs.Entry> candidates(long timestamp) {
+        Map<Object, PendingJobs.Entry> firstOfClass = new LinkedHashMap<>();
+        pending.queue().firstOf(tenant -> true, CANDIDATES_MAX, timestamp).stream()
+                .map(pending::of)
+                .forEach(job -> firstOfClass.putIfAbsent(job.limited(), job));
+        return firstOfClass.values().stream().limit(CANDIDATES_MAX).toList();
+    }
+
+    private List<Rest> rests(JobEntry gang, long timestamp) {
+        ClusterState state = tracker.state();
+        return BrokenSlices.overdue(state, gang, timestamp - state.meta().getWallOffsetMillis()).stream()
+                .filter(BrokenSlices.Slice::canLeave)
+                .map(slice -> new Rest(
+                        gang,
+                        slice,
+                        JobFacts.allocations(state, gang).stream()
+                                .filter(one -> slice.has(one.getTask().getGroup(), one.getTask().getIndex()))
+                                .toList()))
+                .toList();
+    }
+
+    private FutureViews views() {
+        return new FutureViews(tracker.state(), List.of(), true);
+    }
+
+    private Stream<Placement> place(
+            FutureViews views, List<Rest> gone, PendingGang request, QuotaAccounts accounts, NodeScope scope) {
+        TenantUsage usage = tracker.usage().overlay();
+        gone.forEach(rest ->
+                usage.add(tracker.rules().accounts(rest.gang().job()), tracker.held(rest.allocations()), -1, 0));
+        scheduler.show(views.after(
+                gone.stream().flatMap(rest -> rest.allocations().stream()).toList()));
+        return new QuotaPlacer(scheduler, tracker)
+                .place(request, accounts, usage, scope).placement().stream()
+                        .flatMap(placed -> placed.getPlacementsList().stream());
+    }
+
+    /** Releases one slice. That changes its gang's generation, so each further one needs another plan. */
+    private static List<GangPlacement> release(Rest rest) {
+        Job job = rest.gang().job();
+        List<Allocation> spares =
+                rest.allocations().stream().filter(AllocationStates::isSpare).toList();
+        List<Allocation> tasks =
+                rest.allocations().stream().filter(one -> !AllocationStates.isSpare(one)).toList();
+        GangPlacement leave = GangPlacement.newBuilder()
+                .setJobUid(job.getUid())
+                .setGeneration(job.getGeneration())
+                .setAttempt(job.getStatus().getAttempt())
+                .setMove(BrokenSlices.REASON)
+                .addAllEvictions(JobFacts.evictions(tasks, ""))
+                .build();
+        return spares.isEmpty()
+                ? List.of(leave)
+                : List.of(
+                        leave,
+                        GangPlacement.newBuilder()
+                                .addAllEvictions(JobFacts.evictions(spares, "its slice has left"))
+                                .build());
+    }
+}
