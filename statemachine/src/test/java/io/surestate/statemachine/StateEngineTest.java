@@ -223,7 +223,8 @@ class StateEngineTest {
                     .get(0);
             assertThat(applied.outcomes().get(0).getRejected().getCode()).isEqualTo(ErrorCode.ERROR_CODE_INTERNAL);
             assertThat(applied.outcomes().get(1).getJob().getUid()).endsWith("-000000");
-            assertThat(engine.view().state().outcome(Commands.key("r1"))).isPresent();
+            assertThat(engine.view().state().requests().outcome(Commands.key("r1")))
+                    .isPresent();
             assertThat(faults).containsExactly("2 TICK");
         }
     }

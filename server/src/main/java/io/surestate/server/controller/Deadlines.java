@@ -80,14 +80,14 @@ public final class Deadlines implements Controller {
 
     /** A tick removes a bounded number of expired outcomes, and the rest still count against their principal's limit. */
     private static int ticksNeeded(ClusterState state, long now) {
-        int expired = state.expiredOutcomeCount(now);
+        int expired = state.requests().expiredOutcomeCount(now);
         int ticks = (expired + LogLimits.EXPIRIES_PER_TICK_MAX - 1) / LogLimits.EXPIRIES_PER_TICK_MAX;
         return Math.max(1, Math.min(ticks, TICKS_AT_ONCE_MAX));
     }
 
     private static boolean anyDue(ClusterState state, long now) {
-        return isDue(state.earliestExpiryMillis(), now)
-                || isDue(state.earliestHoldMillis(), now)
+        return isDue(state.requests().earliestExpiryMillis(), now)
+                || isDue(state.holdTable().earliestHoldMillis(), now)
                 || Drains.anyDue(state, now)
                 || state.nodesOnProbation().stream().anyMatch(entry -> entry.probationEndsMillis() <= now);
     }
@@ -111,7 +111,7 @@ public final class Deadlines implements Controller {
                 .anyMatch(entry -> entry.job().getStatus().getNotBeforeMillis() > now);
         return backoff
                 || state.meta().getFrozenUntilMillis() > now
-                || state.activeHolds() > 0
+                || state.holdTable().active() > 0
                 || Drains.anyPending(state, now)
                 || state.nodesOnProbation().stream()
                         .anyMatch(entry -> entry.node().getStatus().getQuarantinedCount() > 0)

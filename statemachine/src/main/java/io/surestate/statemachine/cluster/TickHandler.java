@@ -17,7 +17,8 @@ public final class TickHandler {
         Holds.endDue(txn, LogLimits.EXPIRIES_PER_TICK_MAX);
         Drains.endDue(txn, NodeLimits.DRAINED_PER_TICK_MAX);
         NodeConditions.endProbations(txn, LogLimits.EXPIRIES_PER_TICK_MAX);
-        for (RequestKey key : txn.state().expiredOutcomes(txn.timeMillis(), LogLimits.EXPIRIES_PER_TICK_MAX)) {
+        for (RequestKey key :
+                txn.state().requests().expiredOutcomes(txn.timeMillis(), LogLimits.EXPIRIES_PER_TICK_MAX)) {
             txn.add(new Change.OutcomeRemoved(key));
         }
         return Outcomes.accepted();

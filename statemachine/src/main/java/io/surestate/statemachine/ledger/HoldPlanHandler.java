@@ -64,7 +64,9 @@ public final class HoldPlanHandler {
 
     private static Optional<Outcome> tooMany(StateTransaction txn, HoldOwner owner) {
         boolean onlyActive = txn.hasLevel(FeatureLevels.ONLY_ACTIVE_HOLDS_COUNT);
-        int holds = onlyActive ? txn.state().activeHoldsOf(owner) : txn.state().holdsOf(owner);
+        int holds = onlyActive
+                ? txn.state().holdTable().activeHoldsOf(owner)
+                : txn.state().holdTable().holdsOf(owner);
         return holds < LedgerLimits.HOLDS_PER_TENANT_MAX
                 ? Optional.empty()
                 : Optional.of(Outcomes.rejected(
@@ -80,8 +82,11 @@ public final class HoldPlanHandler {
 
     /** Drops the oldest ended holds beyond the limit. */
     private static void forgetOldest(StateTransaction txn, HoldOwner owner) {
-        if (txn.state().holdsOf(owner) >= LedgerLimits.HOLDS_PER_TENANT_MAX) {
-            txn.state().oldestEndedHoldOf(owner).ifPresent(oldest -> txn.add(new Change.HoldRemoved(oldest)));
+        if (txn.state().holdTable().holdsOf(owner) >= LedgerLimits.HOLDS_PER_TENANT_MAX) {
+            txn.state()
+                    .holdTable()
+                    .oldestEndedHoldOf(owner)
+                    .ifPresent(oldest -> txn.add(new Change.HoldRemoved(oldest)));
         }
     }
 

@@ -20,7 +20,7 @@ public final class Holds {
 
     /** Expires active holds and deletes ended ones that are due, a bounded number. */
     public static void endDue(StateTransaction txn, int limit) {
-        List<Hold> due = txn.state().dueHolds(txn.timeMillis(), limit);
+        List<Hold> due = txn.state().holdTable().dueHolds(txn.timeMillis(), limit);
         for (Hold hold : due) {
             if (hold.getState() == HoldState.HOLD_STATE_STANDING) {
                 expire(txn, hold);

@@ -19,8 +19,9 @@ public final class AcknowledgeRequestsHandler {
     public Outcome decide(StateTransaction txn, Caller caller, AcknowledgeRequests command) {
         for (String id : command.getRequestIdsList()) {
             RequestKey key = caller.request(id);
-            Optional<RequestOutcome> known = txn.state().outcome(key).filter(RequestOutcome::hasOutcome);
-            if (known.isPresent() && txn.state().usedIdsOfOwner(key) < ApiLimits.USED_IDS_PER_PRINCIPAL_MAX) {
+            Optional<RequestOutcome> known = txn.state().requests().outcome(key).filter(RequestOutcome::hasOutcome);
+            if (known.isPresent()
+                    && txn.state().requests().usedIdsOfOwner(key) < ApiLimits.USED_IDS_PER_PRINCIPAL_MAX) {
                 txn.add(new Change.OutcomePut(known.get().toBuilder()
                         .clearOutcome()
                         .setAcknowledged(true)

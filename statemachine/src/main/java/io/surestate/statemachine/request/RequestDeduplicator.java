@@ -18,7 +18,7 @@ public final class RequestDeduplicator {
 
     /** The stored outcome or an early refusal; empty if the command must be applied. */
     public Optional<Outcome> answer(ClusterState state, Envelope envelope, long timeMillis) {
-        Optional<RequestOutcome> known = state.outcome(envelope.getRequest());
+        Optional<RequestOutcome> known = state.requests().outcome(envelope.getRequest());
         return known.isPresent() && (!known.get().hasOutcome() || known.get().getExpiresMillis() > timeMillis)
                 ? Optional.of(again(known.get(), envelope))
                 : known.filter(outcome -> outcome.getFingerprint().equals(envelope.getFingerprint()))
@@ -65,7 +65,7 @@ public final class RequestDeduplicator {
     }
 
     private static boolean full(ClusterState state, RequestKey key) {
-        return state.outcomesOfOwner(key) >= ApiLimits.REQUESTS_PER_PRINCIPAL_MAX;
+        return state.requests().outcomesOfOwner(key) >= ApiLimits.REQUESTS_PER_PRINCIPAL_MAX;
     }
 
     /** Requests that free resources are idempotent and never refused at the outcome limit. */
@@ -90,7 +90,7 @@ public final class RequestDeduplicator {
     public Outcome keep(StateTransaction txn, Envelope envelope, Outcome outcome) {
         RequestKey key = envelope.getRequest();
         Outcome kept = cutter.cut(outcome);
-        if (!full(txn.state(), key) || txn.state().outcome(key).isPresent()) {
+        if (!full(txn.state(), key) || txn.state().requests().outcome(key).isPresent()) {
             txn.add(new Change.OutcomePut(RequestOutcome.newBuilder()
                     .setKey(key)
                     .setFingerprint(envelope.getFingerprint())

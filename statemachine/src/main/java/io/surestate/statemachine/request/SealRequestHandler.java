@@ -19,11 +19,11 @@ import java.util.Optional;
 public final class SealRequestHandler {
     public Outcome decide(StateTransaction txn, Caller caller, SealRequest command) {
         RequestKey key = caller.request(command.getRequestId());
-        Optional<RequestOutcome> known = txn.state().outcome(key);
+        Optional<RequestOutcome> known = txn.state().requests().outcome(key);
         if (known.isPresent()) {
             return Outcomes.request(known.get());
         }
-        if (txn.state().usedIdsOfOwner(key) >= ApiLimits.USED_IDS_PER_PRINCIPAL_MAX) {
+        if (txn.state().requests().usedIdsOfOwner(key) >= ApiLimits.USED_IDS_PER_PRINCIPAL_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
                     "request id",

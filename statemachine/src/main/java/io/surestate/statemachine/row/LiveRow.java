@@ -124,7 +124,7 @@ sealed interface LiveRow {
 
         @Override
         public Optional<? extends MessageLite> in(ClusterState state) {
-            return state.outcome(request);
+            return state.requests().outcome(request);
         }
 
         /** The message's own hash code would build the descriptors of the whole schema in the first apply. */

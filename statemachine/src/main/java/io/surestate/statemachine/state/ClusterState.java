@@ -7,13 +7,10 @@ import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Token;
-import io.surestate.log.v1.RequestKey;
-import io.surestate.log.v1.RequestOutcome;
 import io.surestate.statemachine.state.value.Accelerators;
 import io.surestate.statemachine.state.value.Backlog;
 import io.surestate.statemachine.state.value.Counts;
 import io.surestate.statemachine.state.value.HeapSize;
-import io.surestate.statemachine.state.value.HoldOwner;
 import io.surestate.statemachine.state.value.Invariants;
 import io.surestate.statemachine.state.value.JobTerm;
 import io.surestate.statemachine.state.value.PendingJob;
@@ -23,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -308,104 +304,14 @@ public final class ClusterState {
         return holds.byId().values();
     }
 
-    /** Returns the holds with a greater id than the given one, by id. */
-    public Collection<Hold> holdsAfter(String id) {
-        return holds.byId().tailMap(id, false).values();
+    /** Returns the holds with their counts and due times. */
+    public HoldTable holdTable() {
+        return holds;
     }
 
-    /** Returns the number of active holds. */
-    public int activeHolds() {
-        return holds.active();
-    }
-
-    /** Returns how many holds of an owner are active or remembered. */
-    public int holdsOf(HoldOwner owner) {
-        return holds.of(owner).all();
-    }
-
-    public int activeHoldsOf(HoldOwner owner) {
-        return holds.of(owner).active();
-    }
-
-    /** Returns the id of the ended hold of an owner that is the first to be forgotten. */
-    public Optional<String> oldestEndedHoldOf(HoldOwner owner) {
-        return holds.of(owner).ended().stream().findFirst().map(HoldTable.Due::id);
-    }
-
-    /** Returns the cluster time at which the next hold expires or is forgotten, or empty if there is none. */
-    public OptionalLong earliestHoldMillis() {
-        return holds.due().isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(holds.due().first().millis());
-    }
-
-    /** Returns the holds that are to expire or to be forgotten at this cluster time, the first due first. */
-    public List<Hold> dueHolds(long timeMillis, int limit) {
-        return holds.due().stream()
-                .takeWhile(due -> due.millis() <= timeMillis)
-                .limit(limit)
-                .map(due -> holds.hold(due.id()).orElseThrow())
-                .toList();
-    }
-
-    /** Returns what is known of a request. Of an outcome that is large or was loaded from the store, that is only a {@linkplain OutcomeReferences reference}. */
-    public Optional<RequestOutcome> outcome(RequestKey key) {
-        return requests.outcome(key);
-    }
-
-    /** Returns how many outcomes are kept for the key's tenant and principal. */
-    public int outcomesOfOwner(RequestKey key) {
-        return requests.countOf(key).outcomes();
-    }
-
-    /** Returns how many ids of acknowledged and sealed requests are remembered for the key's tenant and principal. */
-    public int usedIdsOfOwner(RequestKey key) {
-        return requests.countOf(key).usedIds();
-    }
-
-    /** Returns the cluster time at which the next outcome may be forgotten, or empty if there is none. */
-    public OptionalLong earliestExpiryMillis() {
-        return requests.expiries().isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(requests.expiries().first().millis());
-    }
-
-    /** Returns the keys of outcomes that expired at or before this cluster time, oldest first. */
-    public List<RequestKey> expiredOutcomes(long timeMillis, int limit) {
-        return requests.expiries().stream()
-                .takeWhile(expiry -> expiry.millis() <= timeMillis)
-                .limit(limit)
-                .map(RequestTable.Expiry::key)
-                .toList();
-    }
-
-    /** Returns how many outcomes expired at or before this cluster time, without reading them. */
-    public int expiredOutcomeCount(long timeMillis) {
-        // The empty key sorts before every other.
-        RequestTable.Expiry firstLater = new RequestTable.Expiry(timeMillis + 1, RequestKey.getDefaultInstance());
-        return requests.expiries().headSet(firstLater, false).size();
-    }
-
-    /** Returns the estimated heap of the outcomes and used ids of the key's tenant and principal. */
-    public long outcomeBytesOfOwner(RequestKey key) {
-        return requests.countOf(key).bytes();
-    }
-
-    /** Returns the estimated heap of the outcomes and used ids of a principal, in all tenants. */
-    public long outcomeBytesOf(String principal) {
-        return requests.countsOf(principal).mapToLong(RequestTable.Count::bytes).sum();
-    }
-
-    /** Returns the size of the outcomes that are only in the database. */
-    public long storedOutcomeBytes() {
-        return requests.storedBytes();
-    }
-
-    /** Returns a principal's part of {@link #storedOutcomeBytes}, in all tenants. */
-    public long storedOutcomeBytesOf(String principal) {
-        return requests.countsOf(principal)
-                .mapToLong(RequestTable.Count::storedBytes)
-                .sum();
+    /** Returns the outcomes of recent requests. */
+    public RequestTable requests() {
+        return requests;
     }
 
     /** Returns what the live jobs of each principal take. */
@@ -465,11 +371,6 @@ public final class ClusterState {
                 + resources.heapBytes();
     }
 
-    /** Returns the part of {@link #heapBytes} that outcomes of requests take. */
-    public long outcomeHeapBytes() {
-        return requests.bytes();
-    }
-
     /** Returns the same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
@@ -497,14 +398,6 @@ public final class ClusterState {
 
     NodeTable nodeTable() {
         return nodes;
-    }
-
-    HoldTable holdTable() {
-        return holds;
-    }
-
-    RequestTable requestTable() {
-        return requests;
     }
 
     ClusterState with(ClusterMeta changed) {

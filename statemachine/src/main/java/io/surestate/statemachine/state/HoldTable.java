@@ -5,14 +5,16 @@ import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
 import io.surestate.statemachine.state.value.HeapSize;
 import io.surestate.statemachine.state.value.HoldOwner;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /** Active holds, and for a while those that ended, with their estimated heap. Immutable. */
-record HoldTable(
+public record HoldTable(
         TreePMap<String, Hold> byId, TreePSet<Due> due, TreePMap<String, Owned> perOwner, int active, long bytes) {
     static final HoldTable EMPTY = new HoldTable(TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), 0, 0);
 
@@ -61,6 +63,41 @@ record HoldTable(
 
     Owned of(HoldOwner owner) {
         return perOwner.getOrDefault(owner.key(), Owned.NONE);
+    }
+
+    /** Returns the holds with a greater id than the given one, by id. */
+    public Collection<Hold> holdsAfter(String id) {
+        return byId.tailMap(id, false).values();
+    }
+
+    /** Returns how many holds of an owner are active or remembered. */
+    public int holdsOf(HoldOwner owner) {
+        return of(owner).all();
+    }
+
+    public int activeHoldsOf(HoldOwner owner) {
+        return of(owner).active();
+    }
+
+    /** Returns the id of the ended hold of an owner that is the first to be forgotten. */
+    public Optional<String> oldestEndedHoldOf(HoldOwner owner) {
+        return of(owner).ended().stream().findFirst().map(Due::id);
+    }
+
+    /** Returns the cluster time at which the next hold expires or is forgotten, or empty if there is none. */
+    public OptionalLong earliestHoldMillis() {
+        return due.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(due.first().millis());
+    }
+
+    /** Returns the holds that are to expire or to be forgotten at this cluster time, the first due first. */
+    public List<Hold> dueHolds(long timeMillis, int limit) {
+        return due.stream()
+                .takeWhile(next -> next.millis() <= timeMillis)
+                .limit(limit)
+                .map(next -> hold(next.id()).orElseThrow())
+                .toList();
     }
 
     private TreePMap<String, Owned> reindexed(Hold hold, BiFunction<Owned, Hold, Owned> change) {

@@ -6,6 +6,7 @@ import io.surestate.statemachine.state.value.HeapSize;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /** Outcomes of client requests, by key and by expiry, with their estimated heap. Immutable. */
-record RequestTable(
+public record RequestTable(
         TreePMap<RequestKey, RequestOutcome> byKey,
         TreePSet<Expiry> expiries,
         TreePMap<Owner, Count> perOwner,
@@ -90,16 +91,65 @@ record RequestTable(
         return order != 0 ? order : left.getTenant().compareTo(right.getTenant());
     }
 
-    Optional<RequestOutcome> outcome(RequestKey key) {
+    /** Returns what is known of a request. Of an outcome that is large or was loaded from the store, that is only a {@linkplain OutcomeReferences reference}. */
+    public Optional<RequestOutcome> outcome(RequestKey key) {
         return Optional.ofNullable(byKey.get(key));
     }
 
-    Count countOf(RequestKey key) {
+    /** Returns how many outcomes are kept for the key's tenant and principal. */
+    public int outcomesOfOwner(RequestKey key) {
+        return countOf(key).outcomes();
+    }
+
+    /** Returns how many ids of acknowledged and sealed requests are remembered for the key's tenant and principal. */
+    public int usedIdsOfOwner(RequestKey key) {
+        return countOf(key).usedIds();
+    }
+
+    /** Returns the cluster time at which the next outcome may be forgotten, or empty if there is none. */
+    public OptionalLong earliestExpiryMillis() {
+        return expiries.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(expiries.first().millis());
+    }
+
+    /** Returns the keys of outcomes that expired at or before this cluster time, oldest first. */
+    public List<RequestKey> expiredOutcomes(long timeMillis, int limit) {
+        return expiries.stream()
+                .takeWhile(expiry -> expiry.millis() <= timeMillis)
+                .limit(limit)
+                .map(Expiry::key)
+                .toList();
+    }
+
+    /** Returns how many outcomes expired at or before this cluster time, without reading them. */
+    public int expiredOutcomeCount(long timeMillis) {
+        // The empty key sorts before every other.
+        Expiry firstLater = new Expiry(timeMillis + 1, RequestKey.getDefaultInstance());
+        return expiries.headSet(firstLater, false).size();
+    }
+
+    /** Returns the estimated heap of the outcomes and used ids of the key's tenant and principal. */
+    public long outcomeBytesOfOwner(RequestKey key) {
+        return countOf(key).bytes();
+    }
+
+    /** Returns the estimated heap of the outcomes and used ids of a principal, in all tenants. */
+    public long outcomeBytesOf(String principal) {
+        return countsOf(principal).mapToLong(Count::bytes).sum();
+    }
+
+    /** Returns a principal's part of the outcomes that are only in the database, in all tenants. */
+    public long storedOutcomeBytesOf(String principal) {
+        return countsOf(principal).mapToLong(Count::storedBytes).sum();
+    }
+
+    private Count countOf(RequestKey key) {
         return perOwner.getOrDefault(Owner.of(key), Count.NONE);
     }
 
     /** Returns the counts of a principal, one for each tenant. */
-    Stream<Count> countsOf(String principal) {
+    private Stream<Count> countsOf(String principal) {
         return perOwner.subMap(new Owner("", principal), new Owner("", principal + '\0')).values().stream();
     }
 

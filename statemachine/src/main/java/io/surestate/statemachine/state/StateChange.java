@@ -110,12 +110,12 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
 
     @Override
     public ClusterState outcome(Change.OutcomePut change) {
-        return state.with(state.requestTable().with(change.outcome()));
+        return state.with(state.requests().with(change.outcome()));
     }
 
     @Override
     public ClusterState outcomeRemoved(Change.OutcomeRemoved change) {
-        return state.with(state.requestTable().without(change.key()));
+        return state.with(state.requests().without(change.key()));
     }
 
     @Override

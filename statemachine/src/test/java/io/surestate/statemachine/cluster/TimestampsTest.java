@@ -138,10 +138,10 @@ class TimestampsTest {
         cluster.run(hold(30_000, named("h", on(cluster, "n1", Plans.core(0, 1)))));
         outage(3, 2 * DAY);
         cluster.run(Commands.tick());
-        assertThat(cluster.state().activeHolds()).isEqualTo(1);
+        assertThat(cluster.state().holdTable().active()).isEqualTo(1);
         cluster.advance(30_000);
         cluster.run(Commands.tick());
-        assertThat(cluster.state().earliestHoldMillis())
+        assertThat(cluster.state().holdTable().earliestHoldMillis())
                 .hasValue(cluster.timeMillis() + LedgerLimits.HOLD_REMEMBERED_MILLIS);
     }
 

@@ -83,9 +83,9 @@ class HoldLimitTest {
         Decision decision = decide(full(FeatureLevels.ONLY_ACTIVE_HOLDS_COUNT, 3));
         assertThat(decision.outcome().getPlan().hasHold()).isTrue();
         assertThat(decision.changes()).contains(new Change.HoldRemoved("00003"));
-        assertThat(decision.next().activeHoldsOf(HoldOwner.tenant(command.getTenant())))
+        assertThat(decision.next().holdTable().activeHoldsOf(HoldOwner.tenant(command.getTenant())))
                 .isEqualTo(4);
-        assertThat(decision.next().holdsOf(HoldOwner.tenant(command.getTenant())))
+        assertThat(decision.next().holdTable().holdsOf(HoldOwner.tenant(command.getTenant())))
                 .isEqualTo(LedgerLimits.HOLDS_PER_TENANT_MAX);
     }
 

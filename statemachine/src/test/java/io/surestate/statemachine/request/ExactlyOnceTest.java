@@ -88,17 +88,17 @@ class ExactlyOnceTest {
             cluster.run(old);
             cluster.advance(1);
             cluster.run(submit(cluster, "r2", "b"));
-            assertThat(cluster.state().earliestExpiryMillis()).hasValue(old.getExpiresMillis());
-            assertThat(cluster.state().expiredOutcomeCount(old.getExpiresMillis() - 1))
+            assertThat(cluster.state().requests().earliestExpiryMillis()).hasValue(old.getExpiresMillis());
+            assertThat(cluster.state().requests().expiredOutcomeCount(old.getExpiresMillis() - 1))
                     .isZero();
-            assertThat(cluster.state().expiredOutcomeCount(old.getExpiresMillis()))
+            assertThat(cluster.state().requests().expiredOutcomeCount(old.getExpiresMillis()))
                     .isEqualTo(1);
-            assertThat(cluster.state().expiredOutcomeCount(old.getExpiresMillis() + 1))
+            assertThat(cluster.state().requests().expiredOutcomeCount(old.getExpiresMillis() + 1))
                     .isEqualTo(2);
             cluster.advance(TTL_MILLIS - 1);
             cluster.run(Commands.tick());
-            assertThat(cluster.state().outcome(Commands.key("r1"))).isEmpty();
-            assertThat(cluster.state().outcome(Commands.key("r2"))).isPresent();
+            assertThat(cluster.state().requests().outcome(Commands.key("r1"))).isEmpty();
+            assertThat(cluster.state().requests().outcome(Commands.key("r2"))).isPresent();
             assertRefused(cluster.run(old), ErrorCode.ERROR_CODE_REQUEST_EXPIRED);
         }
     }
@@ -128,7 +128,8 @@ class ExactlyOnceTest {
             cluster.advance(TTL_MILLIS);
             cluster.run(Commands.tick());
             assertThat(cluster.state().counts().outcomes()).isEqualTo(5);
-            assertThat(cluster.state().outcomesOfOwner(Commands.key("any"))).isEqualTo(5);
+            assertThat(cluster.state().requests().outcomesOfOwner(Commands.key("any")))
+                    .isEqualTo(5);
         }
     }
 

@@ -59,10 +59,11 @@ class LargeOutcomeTest {
 
             assertThat(first.getJob().getSpec()).isEqualTo(SPEC);
             assertThat(cluster.state().heapBytes()).isLessThan(1_000);
-            assertThat(cluster.state().storedOutcomeBytes()).isEqualTo(first.getSerializedSize());
+            assertThat(cluster.state().requests().storedBytes()).isEqualTo(first.getSerializedSize());
             assertThat(cluster.run(request)).isEqualTo(first);
             assertThat(cluster.run(seal("r1")).getRequest().getOutcome()).isEqualTo(first);
-            RequestOutcome known = cluster.state().outcome(Commands.key("r1")).orElseThrow();
+            RequestOutcome known =
+                    cluster.state().requests().outcome(Commands.key("r1")).orElseThrow();
             assertThat(cluster.engine().whole(known).orElseThrow().getOutcome()).isEqualTo(first);
         }
     }
@@ -83,7 +84,7 @@ class LargeOutcomeTest {
             assertThat(answers.get(2))
                     .isEqualTo(answers.get(1))
                     .isEqualTo(answers.get(3).getRequest().getOutcome());
-            assertThat(cluster.state().storedOutcomeBytes()).isZero();
+            assertThat(cluster.state().requests().storedBytes()).isZero();
         }
     }
 
@@ -104,7 +105,7 @@ class LargeOutcomeTest {
 
             cluster.runAll(Commands.tick(), acknowledge("acknowledged"), request);
             try (StateEngine restarted = StateEngine.open(RocksStateStore.open(directory.resolve("first")))) {
-                assertThat(restarted.view().state().outcomeHeapBytes()).isLessThan(3_000);
+                assertThat(restarted.view().state().requests().bytes()).isLessThan(3_000);
                 assertThat(restarted.view().state().footprints().total())
                         .isEqualTo(cluster.state().footprints().total());
                 applied = restarted.apply(cluster.log());
@@ -113,7 +114,7 @@ class LargeOutcomeTest {
             }
             try (StateEngine again = StateEngine.open(RocksStateStore.open(directory.resolve("second")))) {
                 assertThat(again.digest(0)).isEqualTo(cluster.engine().digest(0));
-                assertThat(again.view().state().storedOutcomeBytes()).isEqualTo(first.getSerializedSize());
+                assertThat(again.view().state().requests().storedBytes()).isEqualTo(first.getSerializedSize());
             }
         }
     }

@@ -78,16 +78,20 @@ class SettledRequestTest {
         try (TestCluster cluster = TestCluster.with()) {
             Envelope request = submit(cluster, "r1", "train");
             cluster.run(request);
-            assertThat(cluster.state().outcomesOfOwner(Commands.key("r1"))).isEqualTo(1);
+            assertThat(cluster.state().requests().outcomesOfOwner(Commands.key("r1")))
+                    .isEqualTo(1);
             cluster.run(acknowledge("r1"));
-            assertThat(cluster.state().outcomesOfOwner(Commands.key("r1"))).isZero();
-            assertThat(cluster.state().usedIdsOfOwner(Commands.key("r1"))).isEqualTo(1);
+            assertThat(cluster.state().requests().outcomesOfOwner(Commands.key("r1")))
+                    .isZero();
+            assertThat(cluster.state().requests().usedIdsOfOwner(Commands.key("r1")))
+                    .isEqualTo(1);
             cluster.run(Commands.cancel("train"));
             assertRefused(cluster.run(request), ErrorCode.ERROR_CODE_REQUEST_ACKNOWLEDGED);
             assertThat(cluster.state().jobs()).isEmpty();
             cluster.advance(TTL_MILLIS);
             cluster.run(Commands.tick());
-            assertThat(cluster.state().usedIdsOfOwner(Commands.key("r1"))).isZero();
+            assertThat(cluster.state().requests().usedIdsOfOwner(Commands.key("r1")))
+                    .isZero();
         }
     }
 

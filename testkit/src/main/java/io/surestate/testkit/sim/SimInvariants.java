@@ -291,7 +291,7 @@ final class SimInvariants {
                 return Optional.of("the service has not converged: "
                         + ReadyReplicas.services(view.state()).values());
             }
-            if (view.state().activeHolds() > 0) {
+            if (view.state().holdTable().active() > 0) {
                 return Optional.of("holds stand: " + view.state().holds());
             }
             if (!view.state().jobs().isEmpty() || view.state().counts().allocations() > 0) {

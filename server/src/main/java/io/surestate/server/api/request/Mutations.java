@@ -165,6 +165,7 @@ public final class Mutations {
     private CommandOutcome atFirst(Envelope command, CommandOutcome done) {
         return reads.newest()
                 .state()
+                .requests()
                 .outcome(command.getRequest())
                 .filter(known -> known.getRevision() < done.revision()
                         && known.hasOutcome()
@@ -183,8 +184,8 @@ public final class Mutations {
         }
         boolean isInFlight = commit.inFlight(command.getRequest());
         return reads.linearizable().thenCompose(Callers.bound(view -> {
-            boolean known =
-                    isInFlight || view.state().outcome(command.getRequest()).isPresent();
+            boolean known = isInFlight
+                    || view.state().requests().outcome(command.getRequest()).isPresent();
             Optional<Refused> refused = known ? Optional.empty() : refusal.apply(view);
             return refused.isPresent() ? CompletableFuture.failedFuture(refused.get()) : commit(command);
         }));

@@ -81,7 +81,8 @@ public final class StateMemoryLimit {
                             : ObjectShares.refusal(state, command)
                                     .or(() -> tooManyJobs(state, command, Footprint.NONE, Footprint.NONE, more)));
         }
-        String message = "server memory: " + size(state.heapBytes()) + " in use, " + size(state.outcomeHeapBytes())
+        String message = "server memory: " + size(state.heapBytes()) + " in use, "
+                + size(state.requests().bytes())
                 + " of it for outcomes of recent requests, and this request needs " + size(growth)
                 + " (expected: at most "
                 + size(limit(command))
@@ -96,7 +97,7 @@ public final class StateMemoryLimit {
                 .admits(
                         state.heapBytes() + pending.bytes(),
                         () -> state.footprints().of(owner).bytes()
-                                + state.outcomeBytesOf(owner)
+                                + state.requests().outcomeBytesOf(owner)
                                 + ObjectShares.resourceBytes(state, owner)
                                 + ownPending.bytes(),
                         growth);
@@ -127,7 +128,7 @@ public final class StateMemoryLimit {
         if (command.getPrincipal().equals(Roles.ANONYMOUS) || command.hasRevokeToken()) {
             return Optional.empty();
         }
-        long own = state.outcomeBytesOfOwner(Caller.of(command).request(""));
+        long own = state.requests().outcomeBytesOfOwner(Caller.of(command).request(""));
         long limit = state.heapBytes() + growth <= limit(command) ? limit(command) : limitWithReserve(command);
         long share = growth == 0 ? bytesMax / 2 + bytesMax / HEADROOM_DIVISOR : limit - state.heapBytes();
         if (own <= share) {
@@ -142,13 +143,15 @@ public final class StateMemoryLimit {
     /** The same rule holds for the large outcomes in the database, which each start must read. */
     private Optional<Refused> overStoredShare(ClusterState state, Envelope command, long growth) {
         long max = Math.max(storedBytesMin, STORED_FACTOR * bytesMax);
-        long share = growth == 0 ? max / 2 + max / HEADROOM_DIVISOR : max - state.storedOutcomeBytes();
+        long share = growth == 0
+                ? max / 2 + max / HEADROOM_DIVISOR
+                : max - state.requests().storedBytes();
         boolean exempt = command.hasRevokeToken()
                 || (growth == 0 && command.getPrincipal().equals(Roles.ANONYMOUS));
-        if (exempt || state.storedOutcomeBytes() <= share) {
+        if (exempt || state.requests().storedBytes() <= share) {
             return Optional.empty();
         }
-        long own = state.storedOutcomeBytesOf(command.getPrincipal());
+        long own = state.requests().storedOutcomeBytesOf(command.getPrincipal());
         return own <= share
                 ? Optional.empty()
                 : exhausted("outcomes of " + command.getPrincipal() + ": " + size(own)

@@ -88,7 +88,7 @@ final class LedgerLists {
                 ListHoldsResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);
         String last = "";
-        for (Hold hold : start.view().state().holdsAfter(start.afterKey())) {
+        for (Hold hold : start.view().state().holdTable().holdsAfter(start.afterKey())) {
             if (!tenant.isEmpty() && !tenant.equals(hold.getTenant())) {
                 continue;
             }

@@ -71,7 +71,8 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
         RequestKey key = Mutations.key(tenant, id);
         boolean inFlight = commit.inFlight(key);
         return reads.linearizable().thenApply(view -> {
-            Optional<RequestOutcome> known = view.state().outcome(key).flatMap(this::whole);
+            Optional<RequestOutcome> known =
+                    view.state().requests().outcome(key).flatMap(this::whole);
             return known.map(RequestsService::reported)
                     .orElseGet(() -> GetOutcomeResponse.newBuilder()
                             .setRequestId(id)
@@ -99,9 +100,10 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
                 .build();
         return reads.linearizable()
                 .thenCompose(view -> {
-                    Optional<Refused> full = view.state().outcome(key).isEmpty()
-                            ? memory.refusal(view.state(), command)
-                            : Optional.empty();
+                    Optional<Refused> full =
+                            view.state().requests().outcome(key).isEmpty()
+                                    ? memory.refusal(view.state(), command)
+                                    : Optional.empty();
                     return full.isPresent()
                             ? CompletableFuture.<CommandOutcome>failedFuture(full.get())
                             : commit.submit(command);

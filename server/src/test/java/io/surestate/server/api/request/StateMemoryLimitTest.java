@@ -177,7 +177,7 @@ class StateMemoryLimitTest {
         }
 
         assertThat(memory.refusal(state, loop).orElseThrow()).hasMessageContaining("on the servers' disks");
-        assertThat(state.storedOutcomeBytes()).isBetween(5_000_000L, 5_100_000L);
+        assertThat(state.requests().storedBytes()).isBetween(5_000_000L, 5_100_000L);
         assertThat(memory.refusal(state, submitAs("loop2", 1))).isEmpty();
     }
 
