@@ -8,14 +8,11 @@ import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.pool.ExpectedNodes;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Power budgets. Lowering one stops nothing by itself: the leader lowers caps and moves jobs. */
-public final class BudgetKind extends ResourceKind<PowerBudget> {
+public final class BudgetKind extends DomainAmountKind<PowerBudget> {
     BudgetKind() {
         super(KindCase.BUDGET, PowerBudget.class, PowerBudget.parser(), PowerBudget::getName, BudgetLimits.BUDGETS_MAX);
     }
@@ -54,27 +51,20 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
     }
 
     @Override
-    public Optional<PowerBudget> visible(ClusterState state, PowerBudget budget, String tenant) {
-        return visibleIn(state, tenant).apply(budget);
+    String label(PowerBudget budget) {
+        return DomainAmount.budgetLabel(budget.getName());
     }
 
     @Override
-    public Function<PowerBudget, Optional<PowerBudget>> visibleIn(ClusterState state, String tenant) {
-        ExpectedNodes expected = new ExpectedNodes(state);
-        return budget -> Optional.of(withStatus(state, expected, budget));
-    }
-
-    private static PowerBudget withStatus(ClusterState state, ExpectedNodes expected, PowerBudget budget) {
+    PowerBudget withStatus(PowerBudget budget, DomainAmount amount, int offNodes) {
         PowerBudget.Builder shown = budget.toBuilder();
-        state.domains()
-                .get(DomainAmount.budgetLabel(budget.getName()))
-                .ifPresent(amount -> shown.getStatusBuilder()
-                        .setChargedWatts(amount.total() + amount.excess())
-                        .setFreeWatts(amount.free())
-                        .setExcessWatts(Math.max(0, amount.excess()))
-                        .setNodes(amount.load().nodes())
-                        .setOffNodes(expected.offMembers(amount))
-                        .setUnratedNodes(amount.load().unrated()));
+        shown.getStatusBuilder()
+                .setChargedWatts(amount.total() + amount.excess())
+                .setFreeWatts(amount.free())
+                .setExcessWatts(Math.max(0, amount.excess()))
+                .setNodes(amount.load().nodes())
+                .setOffNodes(offNodes)
+                .setUnratedNodes(amount.load().unrated());
         return shown.build();
     }
 }

@@ -11,15 +11,13 @@ import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Pools of memory or storage on a fabric. One that is in use cannot be deleted or change its type. */
-public final class FabricPoolKind extends ResourceKind<FabricPool> {
+public final class FabricPoolKind extends DomainAmountKind<FabricPool> {
     FabricPoolKind() {
         super(
                 KindCase.FABRICPOOL,
@@ -73,25 +71,18 @@ public final class FabricPoolKind extends ResourceKind<FabricPool> {
     }
 
     @Override
-    public Optional<FabricPool> visible(ClusterState state, FabricPool pool, String tenant) {
-        return visibleIn(state, tenant).apply(pool);
+    String label(FabricPool pool) {
+        return DomainAmount.poolLabel(pool.getName());
     }
 
     @Override
-    public Function<FabricPool, Optional<FabricPool>> visibleIn(ClusterState state, String tenant) {
-        ExpectedNodes expected = new ExpectedNodes(state);
-        return pool -> Optional.of(withStatus(state, expected, pool));
-    }
-
-    private static FabricPool withStatus(ClusterState state, ExpectedNodes expected, FabricPool pool) {
+    FabricPool withStatus(FabricPool pool, DomainAmount amount, int offNodes) {
         FabricPool.Builder shown = pool.toBuilder();
-        state.domains()
-                .get(DomainAmount.poolLabel(pool.getName()))
-                .ifPresent(amount -> shown.getStatusBuilder()
-                        .setAllocatedBytes(amount.total() + amount.excess())
-                        .setFreeBytes(amount.free())
-                        .setNodes(amount.load().nodes())
-                        .setOffNodes(expected.offMembers(amount)));
+        shown.getStatusBuilder()
+                .setAllocatedBytes(amount.total() + amount.excess())
+                .setFreeBytes(amount.free())
+                .setNodes(amount.load().nodes())
+                .setOffNodes(offNodes);
         return shown.build();
     }
 }
