@@ -25,6 +25,7 @@ import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.rule.Weights;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -205,10 +206,9 @@ final class CapacityCache {
     private boolean isCountable(GangRequest gang) {
         GroupRequest group = gang.groups().get(0);
         Shape shape = group.shape();
-        String spread = group.topology().getSpread();
         boolean anywhere = !GroupRequest.requiresDomain(gang.topology())
                 && !GroupRequest.requiresDomain(group.topology())
-                && (spread.isEmpty() || spread.equals(Fabric.NODE));
+                && !Spreads.isOverDomains(group.topology());
         return anywhere
                 && gang.groups().size() == 1
                 && shape.deviceCount() == 1

@@ -3,6 +3,7 @@ package io.surestate.scheduler.fabric;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
  */
 public final class Fabric {
     /** This level for {@code spread} needs no declaration, and has one domain for each node. */
-    public static final String NODE = "node";
+    public static final String NODE = Spreads.NODE;
 
     /** This level stands for the innermost domain of each node, whatever its level is called. */
     public static final String LEAF = "";

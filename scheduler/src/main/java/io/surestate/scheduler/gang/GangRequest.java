@@ -4,6 +4,7 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +48,7 @@ public record GangRequest(
                 || (arrangement == Arrangement.ANY
                         && !greedy
                         && !topology.getPack().isEmpty());
-        return (own.getSpread().isEmpty() || own.getSpread().equals(Fabric.NODE))
-                && (wanted || !own.getPack().isEmpty() || own.getSliceTasks() > 0);
+        return !Spreads.isOverDomains(own) && (wanted || !own.getPack().isEmpty() || own.getSliceTasks() > 0);
     }
 
     int span(Fabric fabric, List<TaskPlacement> tasks) {

@@ -2,7 +2,7 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.Shape;
-import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
@@ -26,9 +26,7 @@ public record GroupRequest(String name, Shape shape, int count, int fewest, int 
 
     /** Returns the most tasks on one node, if the group has slices and such a limit. */
     OptionalInt slicedTasksPerNode() {
-        return topology.getSliceTasks() > 0 && topology.getSpread().equals(Fabric.NODE)
-                ? OptionalInt.of(Math.max(1, topology.getMaxPerDomain()))
-                : OptionalInt.empty();
+        return topology.getSliceTasks() > 0 ? Spreads.perNodeMax(topology) : OptionalInt.empty();
     }
 
     /** Returns the number of tasks that go together: those of a slice, or else all. */

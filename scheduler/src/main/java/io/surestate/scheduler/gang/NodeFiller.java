@@ -7,6 +7,7 @@ import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,9 +29,8 @@ final class NodeFiller {
         this.capacity = parts.capacity();
         this.placer = parts.placer();
         this.shape = shape;
-        boolean limited = topology.getSpread().equals(Fabric.NODE)
-                && (topology.getSliceTasks() > 0 || !parts.fabric().has(Fabric.NODE));
-        this.perNodeMax = limited ? Math.max(1, topology.getMaxPerDomain()) : UNLIMITED;
+        boolean limited = topology.getSliceTasks() > 0 || !parts.fabric().has(Fabric.NODE);
+        this.perNodeMax = limited ? Spreads.perNodeMax(topology).orElse(UNLIMITED) : UNLIMITED;
     }
 
     Shape shape() {

@@ -7,7 +7,7 @@ import io.surestate.scheduler.capacity.Extent;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
-import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.statemachine.state.value.Spreads;
 
 /**
  * An upper bound on how many tasks of one shape fit on each node at the time of creation. Fragmentation may make it
@@ -37,7 +37,7 @@ public final class TaskCapacity {
     /** Returns false only if the group cannot fit on these nodes. It stops counting when it has enough. */
     public static boolean mayHold(ClusterCapacity capacity, GroupRequest group, NodeSet nodes) {
         Topology topology = group.topology();
-        int perNodeMax = topology.getSpread().equals(Fabric.NODE) ? Math.max(1, topology.getMaxPerDomain()) : UNLIMITED;
+        int perNodeMax = Spreads.perNodeMax(topology).orElse(UNLIMITED);
         int tasks = group.places();
         if ((long) perNodeMax * nodes.size() < tasks) {
             return false;

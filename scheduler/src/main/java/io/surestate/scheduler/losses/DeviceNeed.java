@@ -6,8 +6,8 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.DeviceRequirement;
-import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.GroupRequest;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public record DeviceNeed(long devices, int tasks, int devicesPerTask, int tasksP
                     .orElse("");
             together = level.isEmpty() ? 1 : tasks;
         }
-        int perNode = topology.getSpread().equals(Fabric.NODE) ? Math.max(1, topology.getMaxPerDomain()) : tasks;
+        int perNode = Spreads.perNodeMax(topology).orElse(tasks);
         long devices =
                 spec.getGroupsList().stream().mapToLong(DeviceNeed::devicesOf).sum();
         return Optional.of(new DeviceNeed(

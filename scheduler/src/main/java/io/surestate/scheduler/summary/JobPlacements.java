@@ -17,6 +17,7 @@ import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +90,7 @@ public final class JobPlacements {
     private int needed(ClusterState state, Job job, Map<String, List<Task>> groups) {
         JobSpec.Builder present = JobFacts.needs(job.getSpec()).toBuilder();
         for (TaskGroup.Builder group : present.getGroupsBuilderList()) {
-            String spread = group.getTopology().getSpread();
-            if (!spread.isEmpty() && !spread.equals(Fabric.NODE)) {
+            if (Spreads.isOverDomains(group.getTopology())) {
                 return 0;
             }
             int step = Math.max(1, group.getTopology().getSliceTasks());

@@ -5,7 +5,7 @@ import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +39,7 @@ final class TaskRoom {
                 slice = topology.getSliceTasks();
             } else {
                 level = topology.getRequired() ? topology.getPack() : topology.getWithin();
-                boolean spread =
-                        !topology.getSpread().isEmpty() && !topology.getSpread().equals(Fabric.NODE);
+                boolean spread = Spreads.isOverDomains(topology);
                 slice = !level.isEmpty() || (inOneDomain && !spread) ? GroupSize.min(group) : 1;
             }
         }

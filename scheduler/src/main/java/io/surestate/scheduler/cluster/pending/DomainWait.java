@@ -7,11 +7,11 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.QueueSettings;
-import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
+import io.surestate.statemachine.state.value.Spreads;
 import java.time.Instant;
 import java.util.stream.Stream;
 
@@ -70,9 +70,7 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
                 .map(rules::of)
                 .allMatch(weights -> weights.counts(Rule.APART) && !weights.counts(Rule.NEAR));
         return (byRule && !job.hasReplicaOf())
-                || job.getSpec().getGroupsList().stream()
-                        .map(group -> group.getTopology().getSpread())
-                        .anyMatch(level -> !level.isEmpty() && !level.equals(Fabric.NODE));
+                || job.getSpec().getGroupsList().stream().anyMatch(group -> Spreads.isOverDomains(group.getTopology()));
     }
 
     /** Returns whether both have the same settings as far as they decide waits. */

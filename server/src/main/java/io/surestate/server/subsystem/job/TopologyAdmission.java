@@ -3,8 +3,8 @@ package io.surestate.server.subsystem.job;
 import io.surestate.api.Names;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.server.api.Problems;
+import io.surestate.statemachine.state.value.Spreads;
 
 /** Validates topology constraints. A level need not exist yet, since nodes may join later. */
 final class TopologyAdmission {
@@ -28,8 +28,7 @@ final class TopologyAdmission {
                     + "\" (expected: another level than that of which one " + "domain must hold all " + count
                     + " tasks)");
         }
-        boolean spreadsOverLevel =
-                !requested.getSpread().isEmpty() && !requested.getSpread().equals(Fabric.NODE);
+        boolean spreadsOverLevel = Spreads.isOverDomains(requested);
         if (spreadsOverLevel && requested.getSliceTasks() > 0) {
             throw Problems.invalid(
                     field + ".spread: \"" + requested.getSpread() + "\" (expected: none beside slices, or node)");

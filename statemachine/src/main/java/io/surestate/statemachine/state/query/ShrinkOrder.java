@@ -4,6 +4,7 @@ import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,7 +27,8 @@ public final class ShrinkOrder {
      */
     public static List<Integer> of(ClusterState state, TaskGroup group, NavigableMap<Integer, String> nodes) {
         int size = Math.max(1, group.getTopology().getSliceTasks());
-        boolean byDomain = state.meta().getFeatureLevel() >= FeatureLevels.SHRINK_BY_DOMAIN && !isSpread(group);
+        boolean byDomain = state.meta().getFeatureLevel() >= FeatureLevels.SHRINK_BY_DOMAIN
+                && !Spreads.isOverDomains(group.getTopology());
         Map<List<Domain>, List<Integer>> tasks = new LinkedHashMap<>();
         nodes.descendingMap()
                 .forEach((index, node) -> tasks.computeIfAbsent(
@@ -43,11 +45,6 @@ public final class ShrinkOrder {
         return slices.stream()
                 .sorted(Comparator.comparing(slice -> slice == nodes.firstKey() / size))
                 .toList();
-    }
-
-    private static boolean isSpread(TaskGroup group) {
-        String level = group.getTopology().getSpread();
-        return !level.isEmpty() && !level.equals("node");
     }
 
     /** Returns the path of the node's domain: that of the slices' level, or else the innermost. */
