@@ -3,6 +3,7 @@ package io.surestate.api;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Holds the indices from {@code first} to {@code last} in equal steps. Both ends belong to it. */
 record IndexRange(int first, int last, int step) {
@@ -16,6 +17,16 @@ record IndexRange(int first, int last, int step) {
 
     boolean contains(int index) {
         return index >= first && index <= last && (index - first) % step == 0;
+    }
+
+    /** Returns the lowest index above this one that the range would have if it had no end. */
+    int stepAbove(int index) {
+        return index < first ? first : index - (index - first) % step + step;
+    }
+
+    /** Splits the range into ranges of consecutive indices. */
+    Stream<IndexRange> withoutGaps() {
+        return step == 1 ? Stream.of(this) : stream().mapToObj(IndexRange::of);
     }
 
     IntStream stream() {

@@ -28,7 +28,12 @@ public final class IndexSet {
 
     public static IndexSet of(IntStream indices) {
         IndexRange.Merger merger = new IndexRange.Merger();
-        indices.sorted().distinct().forEachOrdered(merger::add);
+        int[] sorted = indices.sorted().toArray();
+        for (int i = 0; i < sorted.length; i++) {
+            if (i == 0 || sorted[i] != sorted[i - 1]) {
+                merger.add(sorted[i]);
+            }
+        }
         return new IndexSet(merger);
     }
 
@@ -98,15 +103,17 @@ public final class IndexSet {
 
     public IndexSet minus(IndexSet other) {
         IndexRange.Merger merger = new IndexRange.Merger();
-        int[] removed = other.stream().toArray();
+        List<IndexRange> removed =
+                other.ranges.stream().flatMap(IndexRange::withoutGaps).toList();
         int next = 0;
         for (IndexRange range : ranges) {
+            while (next < removed.size() && removed.get(next).last() < range.first()) {
+                next++;
+            }
             int from = range.first();
-            for (; next < removed.length && removed[next] <= range.last(); next++) {
-                if (range.contains(removed[next])) {
-                    merger.addAll(from, removed[next] - range.step(), range.step());
-                    from = removed[next] + range.step();
-                }
+            for (int i = next; i < removed.size() && removed.get(i).first() <= range.last(); i++) {
+                merger.addAll(from, range.stepAbove(removed.get(i).first() - 1) - range.step(), range.step());
+                from = range.stepAbove(removed.get(i).last());
             }
             merger.addAll(from, range.last(), range.step());
         }
