@@ -2,6 +2,7 @@ package io.surestate.api.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.api.AgentFeatures;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ExecStart;
 import java.util.HexFormat;
@@ -13,11 +14,7 @@ import java.util.regex.Pattern;
  * plan overrides it with an encoded variable. The {@code surestate-step} of 0.2.0 to 0.4.0 decodes none, so it is patched to decode this one.
  */
 public final class StepVariable {
-    public static final String ENCODED_NAME =
-            StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex("SURESTATE_STEP".getBytes(UTF_8));
-
-    /** An agent of 0.2.0 reports the version 0.1.0. */
-    private static final Pattern UNPATCHED_AGENT = Pattern.compile("0\\.[1-4]\\..*");
+    public static final String ENCODED_NAME = encodedName("SURESTATE_STEP");
 
     private static final Pattern OWNED_LAUNCH = Pattern.compile(
             StepProtocol.STEP_PROGRAM + " (attach|terminal) \\S+\\." + StepProtocol.OWNED_INDEX_PREFIX + "\\d+\\.\\d+");
@@ -39,6 +36,11 @@ public final class StepVariable {
 
     private StepVariable() {}
 
+    /** Returns the name under which a job or a plan carries a variable that it cannot name itself. */
+    public static String encodedName(String name) {
+        return StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(UTF_8));
+    }
+
     /** Returns the patched source of {@code surestate-step}, or the same text if it needs no patch. */
     public static String patch(String source) {
         return source.replace(RELEASED, PATCHED);
@@ -47,7 +49,7 @@ public final class StepVariable {
     /** Returns the Exec to send to an agent of this version. The patch is applied in memory, by the job's account. */
     public static ExecStart forAgent(ExecStart start, String agentVersion) {
         List<String> words = start.getCommandList();
-        if (!UNPATCHED_AGENT.matcher(agentVersion).matches()
+        if (AgentFeatures.decodesStepVariables(agentVersion)
                 || words.size() < LAUNCH_WORDS
                 || !OWNED_LAUNCH
                         .matcher(String.join(" ", words.subList(0, LAUNCH_WORDS)))

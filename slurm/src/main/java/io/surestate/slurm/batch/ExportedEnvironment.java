@@ -3,14 +3,13 @@ package io.surestate.slurm.batch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;
-import io.surestate.api.StepProtocol;
 import io.surestate.api.Tokens;
+import io.surestate.api.step.StepVariable;
 import io.surestate.command.input.ClusterTokens;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -104,9 +103,7 @@ public final class ExportedEnvironment {
         if (function.matches()) {
             return "SLURM_BASH_FUNC_" + function.group(1);
         }
-        return name.isEmpty() || Names.envNameProblem("", name).isEmpty()
-                ? name
-                : StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(UTF_8));
+        return name.isEmpty() || Names.envNameProblem("", name).isEmpty() ? name : StepVariable.encodedName(name);
     }
 
     /** Returns the items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
