@@ -8,16 +8,18 @@ import io.surestate.server.api.Problems;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Replaces the domains in a request's lists of nodes by their members, so that the log holds only names of nodes. Pure. */
+/** Replaces the domains in a request's lists of nodes by their members, so that the log holds only names of nodes. Not thread-safe. */
 public final class NamedNodes {
-    private final DomainNames domains;
+    private final ClusterState state;
+    /** The index is built for the first domain, since most requests name only nodes. */
+    private Optional<DomainNames> index = Optional.empty();
 
     public NamedNodes(ClusterState state) {
-        this.domains =
-                new DomainNames(state.nodes().stream().map(NodeEntry::node).toList());
+        this.state = state;
     }
 
     public static boolean hasDomain(List<String> words) {
@@ -46,6 +48,9 @@ public final class NamedNodes {
     }
 
     private Stream<Node> members(String domain) {
+        DomainNames domains = index.orElseGet(() ->
+                new DomainNames(state.nodes().stream().map(NodeEntry::node).toList()));
+        index = Optional.of(domains);
         Problems.require(domains.problem("nodes", domain));
         return domains.nodes(domain).stream();
     }

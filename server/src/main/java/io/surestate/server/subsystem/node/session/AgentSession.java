@@ -144,13 +144,19 @@ final class AgentSession {
             return;
         }
         lastAcknowledgedOnLoop = sequence;
-        link.send(ServerMessage.newBuilder()
+        link.send(heartbeatAck(sequence, leaseMillis, featureLevel, orders));
+    }
+
+    /** Builds the message that renews a lease. */
+    static ServerMessage heartbeatAck(
+            long sequence, long leaseMillis, int featureLevel, Collection<DiagnosisOrder> orders) {
+        return ServerMessage.newBuilder()
                 .setHeartbeatAck(HeartbeatAck.newBuilder()
                         .setSequence(sequence)
                         .setLeaseMillis(leaseMillis)
                         .setFeatureLevel(featureLevel)
                         .addAllDiagnose(orders))
-                .build());
+                .build();
     }
 
     /** @param stale allocations of the report that the ledger does not have, or has in another epoch */

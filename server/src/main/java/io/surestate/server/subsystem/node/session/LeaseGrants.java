@@ -1,14 +1,13 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Node;
-import io.surestate.api.v1.ServerMessage;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.statemachine.node.Leases;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -105,12 +104,7 @@ final class LeaseGrants {
     }
 
     private void acknowledge(AgentLink link, long sequence) {
-        link.send(ServerMessage.newBuilder()
-                .setHeartbeatAck(HeartbeatAck.newBuilder()
-                        .setSequence(sequence)
-                        .setLeaseMillis(millis())
-                        .setFeatureLevel(state().meta().getFeatureLevel()))
-                .build());
+        link.send(AgentSession.heartbeatAck(sequence, millis(), state().meta().getFeatureLevel(), List.of()));
     }
 
     boolean mayRenewWithoutSession(Hello hello) {
