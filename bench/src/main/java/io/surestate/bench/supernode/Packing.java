@@ -14,7 +14,7 @@ final class Packing {
     enum Figure {
         OCCUPANCY("Occupancy", "%.1f%%"),
         OVER_NEEDED("On more racks than needed", "%.1f%%"),
-        OVER_POSSIBLE("Than possible", "%.1f%%"),
+        OVER_POSSIBLE("Split avoidably", "%.1f%%"),
         SINGLE_WAIT("Wait of singles", "%.2f h"),
         GANG_WAIT("Of gangs", "%.2f h"),
         RACK_WAIT("Of rack-sized jobs", "%.2f h"),
@@ -100,10 +100,15 @@ final class Packing {
             empty[node / size] += usedByNode[node] == 0 && !down.get(node) ? 1 : 0;
         }
         Arrays.sort(empty);
-        long fewer = Arrays.stream(nodes).map(node -> node / size).distinct().count() - 1;
+        long racksUsed =
+                Arrays.stream(nodes).map(node -> node / size).distinct().count();
+        // The gang is split needlessly if one rack fewer would hold it: any empty ones, or the emptiest that there are
+        // now.
+        long oneFewer = racksUsed - 1;
+        int freeInEmptiest = Arrays.stream(empty).skip(empty.length - oneFewer).sum();
         gangStarts++;
-        overNeeded += fewer * size >= nodes.length ? 1 : 0;
-        overPossible += Arrays.stream(empty).skip(empty.length - fewer).sum() >= nodes.length ? 1 : 0;
+        overNeeded += oneFewer * size >= nodes.length ? 1 : 0;
+        overPossible += freeInEmptiest >= nodes.length ? 1 : 0;
     }
 
     /** Follows one job. */

@@ -23,11 +23,15 @@ final class RunLog {
 
     /** Adds a run, in any order and possibly again. Returns whether that changed the log. */
     boolean add(Arrival run) {
-        int at = Arrays.binarySearch(times, 0, size, run.time());
-        if (at >= 0 ? run.ran() <= runTimes[at] : (at == -1 && size == RUNS_MAX)) {
+        int found = Arrays.binarySearch(times, 0, size, run.time());
+        boolean known = found >= 0;
+        int position = known ? found : -found - 1;
+        boolean nothingNew = known && run.ran() <= runTimes[position];
+        boolean tooOld = !known && position == 0 && size == RUNS_MAX;
+        if (nothingNew || tooOld) {
             return false;
         }
-        at = at >= 0 ? at : makeRoom(-at - 1);
+        int at = known ? position : makeRoom(position);
         times[at] = run.time();
         runTimes[at] = run.ran();
         latest = run.time() >= latest.time() ? run : latest;

@@ -28,19 +28,21 @@ final class SampleWindow {
     /** Returns the first size with which these tasks would have held the least memory over time, retries included. */
     private static long leastWaste(List<SizeSample> byMemory) {
         long largest = byMemory.get(byMemory.size() - 1).memoryBytes();
-        double total = 0;
+        double allMillis = 0;
         for (SizeSample sample : byMemory) {
-            total += sample.millis();
+            allMillis += sample.millis();
         }
-        double retried = total;
-        double least = Double.MAX_VALUE;
+        double largerTasksMillis = allMillis;
+        double leastByteMillis = Double.MAX_VALUE;
         long best = largest;
         for (SizeSample sample : byMemory) {
-            retried -= sample.millis();
-            double held = sample.memoryBytes() * total + retried * MemorySteps.second(sample.memoryBytes(), largest);
-            if (held < least) {
-                least = held;
-                best = sample.memoryBytes();
+            // Every task runs with the candidate size, and each task that needs more runs again with the second size.
+            long candidate = sample.memoryBytes();
+            largerTasksMillis -= sample.millis();
+            double byteMillis = candidate * allMillis + largerTasksMillis * MemorySteps.second(candidate, largest);
+            if (byteMillis < leastByteMillis) {
+                leastByteMillis = byteMillis;
+                best = candidate;
             }
         }
         return best;

@@ -2,6 +2,7 @@ package io.surestate.sim.site;
 
 import com.google.protobuf.Message;
 import io.surestate.api.ConfigResources;
+import io.surestate.api.HostRanges;
 import io.surestate.api.Names;
 import io.surestate.api.v1.AttestationState;
 import io.surestate.api.v1.ClusterSettings;
@@ -121,9 +122,9 @@ public record Site(List<Node> nodes, List<ConfigResource> rules, List<SiteChange
         List<Node> added = IntStream.range(nodes.size(), nodes.size() + more)
                 .mapToObj(number -> copy(model, "added-" + number))
                 .toList();
-        String names = "added-[" + nodes.size() + "-" + (nodes.size() + more - 1) + "]";
+        String names = HostRanges.of(added.stream().map(Node::getName).toList());
         List<ConfigResource> widened = rules.stream()
-                .map(rule -> more == 0 ? rule : withNodes(rule, model, names))
+                .map(rule -> added.isEmpty() ? rule : withNodes(rule, model, names))
                 .toList();
         return new Site(Stream.concat(nodes.stream(), added.stream()).toList(), widened, changes, countsMemory);
     }

@@ -17,6 +17,7 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -221,9 +222,7 @@ public final class LedgerRules {
             return Optional.of("allocation " + id + " was given back, which the ledger does not have");
         }
         usage(gone).count(gone, -1);
-        if (gone.getState() == AllocationState.ALLOCATION_STATE_HELD
-                && gone.getHold().isEmpty()
-                && reason.startsWith("taken for task")) {
+        if (AllocationStates.isSpare(gone) && reason.startsWith("taken for task")) {
             releasedSpares.add(gone);
         }
         boolean taken = gone.getState() == AllocationState.ALLOCATION_STATE_BOUND
