@@ -19,6 +19,8 @@ final class TaskRestarts {
     /** The last mark, report or heartbeat before a fault can be this old. */
     private static final long SLACK_MILLIS = 2_000;
 
+    private static final Set<String> ENDED = Set.of("SUCCEEDED", "FAILING", "FAILED", "CANCELLING", "CANCELLED");
+
     private final History history;
     private final long leaseMillis;
 
@@ -71,7 +73,7 @@ final class TaskRestarts {
                 .filter(job -> simulated.contains(job.name()))
                 .filter(job -> longOutages == 0
                         ? job.attempt() != 1 || !job.phase().equals("RUNNING")
-                        : job.attempt() > 1 + longOutages)
+                        : job.attempt() > 1 + longOutages || ENDED.contains(job.phase()))
                 .map(job -> "ended or ran again without need: " + job);
     }
 

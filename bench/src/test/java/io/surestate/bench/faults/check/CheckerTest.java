@@ -315,6 +315,8 @@ class CheckerTest {
         assertThat(verdict().get(RESTARTS)).isEmpty();
         events.set(events.size() - 1, new StoredJob("5-0", "fleet", "RUNNING", 3));
         assertViolated(RESTARTS, "name=fleet");
+        events.set(events.size() - 1, new StoredJob("5-0", "fleet", "FAILED", 2));
+        assertViolated(RESTARTS, "name=fleet");
     }
 
     @Test
