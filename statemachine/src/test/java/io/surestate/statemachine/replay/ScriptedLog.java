@@ -1,9 +1,13 @@
 package io.surestate.statemachine.replay;
 
+import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -37,8 +41,80 @@ record ScriptedLog(TestCluster cluster) {
                 log.succeedWhileEvicted(true);
                 log.succeedOnLostNode();
             }
+            if (level >= FeatureLevels.FIRST_TASK_STAYS) {
+                log.useOnlyTwoNewRacks();
+                log.drainFirstTask();
+                log.failAfterPreemption();
+                log.breakSlice();
+                log.limitDomainWait();
+            }
             return cluster.log();
         }
+    }
+
+    private void useOnlyTwoNewRacks() {
+        List.of("n0", "n1").forEach(node -> cluster.run(Commands.cordon(node, "unused")));
+        for (int node = 0; node < 4; node++) {
+            Hello.Builder hello = Commands.hello("r" + node);
+            hello.getSpecBuilder().addDomainsBuilder().setLevel("rack").setName("rack" + node / 2);
+            cluster.run(Commands.register(hello));
+        }
+    }
+
+    private void drainFirstTask() {
+        String uid = startElastic(2, 0);
+        String node = cluster.task(uid, 0).getNode();
+        cluster.run(Commands.drain(node, 1));
+        cluster.advance(1);
+        cluster.run(Commands.tick());
+        cluster.run(Commands.uncordon(node, true));
+        cancel(uid);
+    }
+
+    private void failAfterPreemption() {
+        String uid = startElastic(2, 0);
+        Task last = cluster.task(uid, 1);
+        cluster.run(Plans.commit(GangPlacement.newBuilder().addEvictions(Plans.evict(allocationOf(last)))));
+        cluster.report(last, TaskState.TASK_STATE_CANCELLED);
+        cluster.report(cluster.task(uid, 0), TaskState.TASK_STATE_FAILED, report -> report.setExitCode(1));
+        cancel(uid);
+    }
+
+    private void breakSlice() {
+        String uid = startElastic(4, 2);
+        cluster.loseNode(cluster.task(uid, 3).getNode());
+        cluster.advance(JobLimits.BROKEN_SLICE_WAIT_MILLIS);
+        Envelope.Builder reconcile = Envelope.newBuilder();
+        reconcile.getReconcileJobsBuilder().addJobsBuilder().setJobUid(uid);
+        cluster.run(reconcile.build());
+    }
+
+    private void limitDomainWait() {
+        ConfigResource.Builder settings = ConfigResource.newBuilder();
+        settings.getQueuesettingsBuilder().setName("cluster").setMaxDomainWaitMillis(TIME_LIMIT_MILLIS);
+        cluster.run(RandomResources.put(settings.build()));
+    }
+
+    /** Starts a gang that needs half of its tasks. Each has a node of its own. */
+    private String startElastic(int tasks, int sliceTasks) {
+        JobSpec.Builder spec = Commands.gang(tasks, Commands.CORES * 1_000L, 100)
+                .setScheduler(Names.SCHEDULER_DEFAULT)
+                .setOnLeaseEnd(LeaseEnd.LEASE_END_STOP);
+        spec.getGroupsBuilder(0).setMinCount(tasks / 2);
+        if (sliceTasks > 0) {
+            spec.getGroupsBuilder(0)
+                    .getTopologyBuilder()
+                    .setSliceTasks(sliceTasks)
+                    .setSliceLevel("rack");
+        }
+        String uid = cluster.start("elastic", spec.build()).getUid();
+        cluster.reportAll(uid, TaskState.TASK_STATE_RUNNING);
+        return uid;
+    }
+
+    private void cancel(String uid) {
+        cluster.reportAll(uid, TaskState.TASK_STATE_CANCELLED);
+        cluster.run(Commands.cancel(uid));
     }
 
     private void succeedWhileEvicted(boolean noRequeue) {

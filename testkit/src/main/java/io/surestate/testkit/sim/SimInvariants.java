@@ -18,6 +18,7 @@ import io.surestate.testkit.check.AccountRules;
 import io.surestate.testkit.check.AppliedHistory;
 import io.surestate.testkit.check.BudgetRules;
 import io.surestate.testkit.check.ClassLimitRules;
+import io.surestate.testkit.check.ElasticRules;
 import io.surestate.testkit.check.EntryRules;
 import io.surestate.testkit.check.GateRules;
 import io.surestate.testkit.check.HoldRules;
@@ -55,6 +56,7 @@ final class SimInvariants {
     private final ServiceRules services = new ServiceRules();
     private final LossRules losses = new LossRules();
     private final HoldRules holds = new HoldRules();
+    private final ElasticRules elastic;
     private final TreeMap<Long, ClusterState> recent = new TreeMap<>();
     private final Map<String, Long> revisions = new TreeMap<>();
     private final Map<String, Long> watched = new TreeMap<>();
@@ -67,6 +69,7 @@ final class SimInvariants {
 
     SimInvariants(SimWorld world) {
         this.world = world;
+        this.elastic = new ElasticRules(rare -> world.events().count(rare));
     }
 
     BudgetRules budgets() {
@@ -133,6 +136,7 @@ final class SimInvariants {
         expectNone(ledger.add(world.oracle().entry(entry.revision()), entry));
         expectNone(holds.add(entry, world.faults().quietMillis() > QUIET_MILLIS));
         expectNone(limits.add(world.oracle().entry(entry.revision()), entry));
+        expectNone(elastic.add(world.oracle().entry(entry.revision()), entry));
         expectNone(gates.add(entry));
         expectNone(losses.add(entry));
         expectNone(services.add(world.oracle().entry(entry.revision()), entry));

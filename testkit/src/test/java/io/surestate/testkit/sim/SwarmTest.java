@@ -150,7 +150,14 @@ class SwarmTest {
                 .forEach(settings ->
                         seen.addAll(Seeds.run(settings, directory).counted().keySet()));
 
-        assertThat(seen).contains("domain-cordons", "restart-awaits-replacement");
+        assertThat(seen)
+                .contains(
+                        "domain-cordons",
+                        "restart-awaits-replacement",
+                        "max-domain-wait",
+                        "broken-slice-released",
+                        "restart-for-first-task",
+                        "failure-after-preemption");
     }
 
     @Test
