@@ -283,10 +283,12 @@ public final class NodeTestCommand extends ClusterCommand {
         Set<String> names = names(hostLists);
         List<Node> cluster =
                 NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
-        List<String> inDomains = domains.among(cluster).stream().map(Node::getName).toList();
+        List<String> inDomains =
+                domains.among(cluster).stream().map(Node::getName).toList();
         names.addAll(inDomains);
         requireFew(names);
-        return new Selection(new DeviceInventory(expected, cluster, names), Set.copyOf(includeCordoned ? names : inDomains));
+        return new Selection(
+                new DeviceInventory(expected, cluster, names), Set.copyOf(includeCordoned ? names : inDomains));
     }
 
     private List<TestedNode> read(Session session, Set<String> names) {

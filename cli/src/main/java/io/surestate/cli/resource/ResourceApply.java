@@ -123,7 +123,8 @@ public final class ResourceApply extends ClusterCommand {
                         QueueSettingsKind.highestSetting(resource.getQueuesettings()),
                         SettingLevel.highestIn(resource.getJobclass()),
                         Optional.of(SettingLevel.DOMAIN_WAIT)
-                                .filter(setting -> DomainWaits.isStated(resource.getService().getTemplate())))
+                                .filter(setting -> DomainWaits.isStated(
+                                        resource.getService().getTemplate())))
                 .flatMap(Optional::stream);
     }
 }

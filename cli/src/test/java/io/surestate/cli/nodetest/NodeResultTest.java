@@ -154,11 +154,14 @@ class NodeResultTest {
                 .getCordonBuilder()
                 .setDrain(true);
         assertThat(tested().unavailable(admin)).isEmpty();
-        assertThat(tested().unavailable(new Privileges(11, true, Set.of(node.getName()))).orElseThrow())
+        assertThat(tested().unavailable(new Privileges(11, true, Set.of(node.getName())))
+                        .orElseThrow())
                 .contains("feature level 12", "undrain");
-        assertThat(tested().unavailable(new Privileges(12, false, Set.of(node.getName()))).orElseThrow())
+        assertThat(tested().unavailable(new Privileges(12, false, Set.of(node.getName())))
+                        .orElseThrow())
                 .contains("role admin");
-        assertThat(tested().unavailable(new Privileges(12, true, Set.of("other"))).orElseThrow())
+        assertThat(tested().unavailable(new Privileges(12, true, Set.of("other")))
+                        .orElseThrow())
                 .contains("--include-cordoned");
         node.getStatusBuilder().getHealthBuilder().setRepairId(7);
         assertThat(tested().unavailable(admin).orElseThrow()).contains("in repair");

@@ -222,7 +222,10 @@ class ProcessDriverTest extends TaskDriverContract {
         }
         assertThat(report("a-1").getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
 
-        driver().update(leaving.toBuilder().setCheckpointRequest(7).setResumeStep(1).build());
+        driver().update(leaving.toBuilder()
+                .setCheckpointRequest(7)
+                .setResumeStep(1)
+                .build());
         awaitState("a-1", TaskState.TASK_STATE_CANCELLED);
         assertThat(report("a-2").getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
         assertThat(report("a-2").getCheckpointStep()).isEqualTo(2);

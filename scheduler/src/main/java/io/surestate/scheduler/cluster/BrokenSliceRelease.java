@@ -75,7 +75,8 @@ final class BrokenSliceRelease {
                     .toList());
             TaskGroup group = rest.slice().group();
             long placed = place(views(), List.of(rest), without, tracker.rules().accounts(gang.job()), scope.get())
-                    .filter(task -> task.getGroup().equals(group.getName()) && !GroupSize.isSpare(group, task.getIndex()))
+                    .filter(task ->
+                            task.getGroup().equals(group.getName()) && !GroupSize.isSpare(group, task.getIndex()))
                     .count();
             if (placed >= group.getTopology().getSliceTasks()) {
                 return release(rest);
@@ -109,7 +110,9 @@ final class BrokenSliceRelease {
                     .toList();
             // A job that fits once other tasks have stopped needs no further nodes.
             if (!wanted.isEmpty()
-                    && place(views, List.of(), request, job.accounts(), scope).findAny().isEmpty()) {
+                    && place(views, List.of(), request, job.accounts(), scope)
+                            .findAny()
+                            .isEmpty()) {
                 return release(wanted.get(0));
             }
         }
@@ -132,7 +135,8 @@ final class BrokenSliceRelease {
                         gang,
                         slice,
                         JobFacts.allocations(state, gang).stream()
-                                .filter(one -> slice.has(one.getTask().getGroup(), one.getTask().getIndex()))
+                                .filter(one -> slice.has(
+                                        one.getTask().getGroup(), one.getTask().getIndex()))
                                 .toList()))
                 .toList();
     }
@@ -158,8 +162,9 @@ final class BrokenSliceRelease {
         Job job = rest.gang().job();
         List<Allocation> spares =
                 rest.allocations().stream().filter(AllocationStates::isSpare).toList();
-        List<Allocation> tasks =
-                rest.allocations().stream().filter(one -> !AllocationStates.isSpare(one)).toList();
+        List<Allocation> tasks = rest.allocations().stream()
+                .filter(one -> !AllocationStates.isSpare(one))
+                .toList();
         GangPlacement leave = GangPlacement.newBuilder()
                 .setJobUid(job.getUid())
                 .setGeneration(job.getGeneration())

@@ -66,7 +66,11 @@ final class CordonedStarts {
                 break;
             }
             QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
-                    .place(entry.gang(tracker), entry.accounts(), usage, OpenNodes.forStart(tracker, entry.job(), calendar, head));
+                    .place(
+                            entry.gang(tracker),
+                            entry.accounts(),
+                            usage,
+                            OpenNodes.forStart(tracker, entry.job(), calendar, head));
             if (result.placement().isEmpty()) {
                 failures.put(entry.job().getUid(), explain(result.violation()));
                 continue;

@@ -91,11 +91,7 @@ final class Growth {
             }
             QuotaAccounts accounts = tracker.rules().accounts(job);
             Optional<GangPlacement> possible = new QuotaPlacer(scheduler, tracker)
-                    .place(
-                            gang(job, joined(state, entry)),
-                            accounts,
-                            usage,
-                            untilItsEnd(entry, calendar, head))
+                    .place(gang(job, joined(state, entry)), accounts, usage, untilItsEnd(entry, calendar, head))
                     .placement();
             // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
             possible.ifPresent(placement -> usage.add(accounts, tracker.held(placement), 1, 0));
@@ -150,7 +146,9 @@ final class Growth {
         BrokenGangMove move = new BrokenGangMove(tracker, scheduler);
         return gangs.stream()
                 .filter(entry -> BrokenGangMove.isDue(
-                        tracker.state(), entry, calendar.now() - tracker.state().meta().getWallOffsetMillis()))
+                        tracker.state(),
+                        entry,
+                        calendar.now() - tracker.state().meta().getWallOffsetMillis()))
                 .flatMap(entry -> move
                         .place(
                                 entry,

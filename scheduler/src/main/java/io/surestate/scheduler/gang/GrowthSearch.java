@@ -79,7 +79,8 @@ public final class GrowthSearch {
     }
 
     private List<String> requiredLevels(Topology topology) {
-        List<String> levels = new ArrayList<>(GroupRequest.requiredLevels(topology).filter(fabric::has).toList());
+        List<String> levels = new ArrayList<>(
+                GroupRequest.requiredLevels(topology).filter(fabric::has).toList());
         // The outer level comes first.
         Collections.reverse(levels);
         return levels;

@@ -30,7 +30,8 @@ final class Switches {
     private static void endInTime(JobSpec.Builder spec, long patienceSeconds) {
         long unstated = spec.getMaxDomains() > 0 ? SchedulingLimits.DOMAIN_WAIT_MILLIS_DEFAULT : 0;
         long wanted = spec.hasDomainWaitMillis() ? spec.getDomainWaitMillis() : unstated;
-        spec.setDomainWaitMillis(Math.min(wanted, Duration.ofSeconds(patienceSeconds / 2).toMillis()));
+        spec.setDomainWaitMillis(
+                Math.min(wanted, Duration.ofSeconds(patienceSeconds / 2).toMillis()));
     }
 
     private static Optional<Integer> missingLevel(SbatchJob.ClusterFacts cluster) {

@@ -275,7 +275,7 @@ public final class FeatureLevels {
     /** The deadline of a drain, a budget or a lost attestation stops an elastic gang whole if its first task must go. */
     public static final int FIRST_TASK_STAYS = 13;
 
-    /** An elastic gang that fails soon after a preemption took some of its tasks is requeued as preempted. */
+    /** An elastic gang that fails or stalls soon after a preemption took some of its tasks is requeued as preempted. */
     public static final int FAILURE_AFTER_PREEMPTION = 13;
 
     /** The rest of a broken slice stays until the scheduler has a use for its leaving. */

@@ -82,7 +82,9 @@ public final class BrokenSlices {
         List<Slice> broken = new ArrayList<>();
         for (int slice : ShrinkOrder.of(state, group, nodes)) {
             if (tasks(entry, group, slice).anyMatch(task -> task.getState() == TaskState.TASK_STATE_PENDING)) {
-                long rest = tasks(entry, group, slice).filter(ElasticMembership::stays).count();
+                long rest = tasks(entry, group, slice)
+                        .filter(ElasticMembership::stays)
+                        .count();
                 boolean canLeave =
                         severalDomains && slice != GroupSize.slice(group, nodes.firstKey()) && rest <= margin;
                 margin -= canLeave ? rest : 0;
@@ -119,7 +121,8 @@ public final class BrokenSlices {
         }
         JobEdit edit = new JobEdit(txn, entry(txn, job.getUid()).job());
         boolean waitsAgain = remains && !txn.hasLevel(FeatureLevels.BROKEN_SLICES_STAY);
-        edit.status().setSliceWaitUntilMillis(waitsAgain ? txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX : 0);
+        edit.status()
+                .setSliceWaitUntilMillis(waitsAgain ? txn.timeMillis() + JobLimits.REPLACEMENT_WAIT_MILLIS_MAX : 0);
         edit.commit();
     }
 

@@ -43,8 +43,8 @@ public final class ElasticMembership {
                 .filter(GroupSize::elastic)
                 .flatMap(group -> staying(entry, group).stream().limit(1))
                 .anyMatch(first -> tasks.stream()
-                        .anyMatch(task ->
-                                task.getIndex() == first.getIndex() && task.getGroup().equals(first.getGroup())));
+                        .anyMatch(task -> task.getIndex() == first.getIndex()
+                                && task.getGroup().equals(first.getGroup())));
     }
 
     /** Stops a preempted task for good, and records that the gang may yet fail from its loss. */

@@ -23,8 +23,7 @@ public final class FailedAttempts {
     /** @param denied whether the node's configuration does not permit the task */
     static void taskFailed(StateTransaction txn, Job job, Task task, boolean denied) {
         String cause = "task " + Tasks.label(task) + " failed: " + ending(task);
-        if (!denied && txn.timeMillis() < job.getStatus().getPreemptedUntilMillis()) {
-            Gang.preempt(txn, job, "the gang did not survive the preemption of some tasks; " + cause);
+        if (!denied && requeueIfPreempted(txn, job, cause)) {
             return;
         }
         RetryPolicy retry = job.getSpec().getRetry();
@@ -47,6 +46,20 @@ public final class FailedAttempts {
             FailedNodes.add(edit.status(), task);
         }
         retryOrFail(txn, job, edit, failure, cause, FailedNodes.suspects(edit.status(), task));
+    }
+
+    /** Requeues a failing gang as preempted if it has lately lost tasks to a preemption, and returns whether it did. */
+    public static boolean requeueIfPreempted(StateTransaction txn, Job job, String cause) {
+        if (txn.timeMillis() >= job.getStatus().getPreemptedUntilMillis()) {
+            return false;
+        }
+        Gang.preempt(txn, job, "the gang did not survive the preemption of some tasks; " + cause);
+        // A gang that has failed can commit no checkpoint, so its tasks do not wait for one.
+        JobEdit edit =
+                new JobEdit(txn, txn.state().job(job.getUid()).orElseThrow().job());
+        edit.status().setPlannedStop(false);
+        edit.commit();
+        return true;
     }
 
     /**

@@ -32,7 +32,11 @@ public final class GangEnd {
             }
         }
         JobEdit edit = new JobEdit(txn, entry.job());
-        edit.transition(end).setPlannedStop(false).clearPreemptedUntilMillis().setNotBeforeMillis(0).setFinishedMillis(txn.timestampMillis());
+        edit.transition(end)
+                .setPlannedStop(false)
+                .clearPreemptedUntilMillis()
+                .setNotBeforeMillis(0)
+                .setFinishedMillis(txn.timestampMillis());
         endRun(txn, edit, entry.tasks(), phase == JobPhase.JOB_PHASE_SUCCEEDED);
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");

@@ -30,7 +30,8 @@ public enum SettingLevel {
     /** Returns the setting of the highest level that is present in this message. */
     public static Optional<SettingLevel> highestIn(Message settings) {
         return Stream.of(values())
-                .filter(setting -> Stream.ofNullable(settings.getDescriptorForType().findFieldByName(setting.field))
+                .filter(setting -> Stream.ofNullable(
+                                settings.getDescriptorForType().findFieldByName(setting.field))
                         .anyMatch(settings::hasField))
                 .findFirst();
     }

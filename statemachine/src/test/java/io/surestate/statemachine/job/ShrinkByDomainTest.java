@@ -223,6 +223,24 @@ class ShrinkByDomainTest {
         assertThat(cluster.job(uid).getStatus().getPreemptions()).isEqualTo(1 - failures);
     }
 
+    @ParameterizedTest
+    @CsvSource({"13, 0", "12, 1"})
+    void aStallSoonAfterAPreemptionUsesNoAttemptAndWaitsForNoCheckpoint(int level, int failures) {
+        group.setCount(2).setMinCount(1);
+        spec.getRetryBuilder().setMaxAttempts(9);
+        spec.getStallBuilder().setTimeoutMillis(60_000);
+        start(level, "aa");
+        preemptLastTask();
+        Envelope.Builder stall = Envelope.newBuilder();
+        stall.getStallJobBuilder()
+                .setJobUid(uid)
+                .setAttempt(cluster.job(uid).getStatus().getAttempt());
+        cluster.run(stall.build());
+        assertThat(cluster.job(uid).getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_RESTARTING);
+        assertThat(cluster.job(uid).getStatus().getFailures()).isEqualTo(failures);
+        assertThat(cluster.job(uid).getStatus().getPlannedStop()).isFalse();
+    }
+
     @Test
     void aPreemptionExcusesNoFailureOfALaterAttempt() {
         group.setCount(2).setMinCount(1);

@@ -64,7 +64,6 @@ class ElasticTorchrunTest {
     });
 
     private final Api api = CLUSTER.api();
-    private final UserShell shell = new UserShell(CLUSTER.layout());
 
     @TempDir
     private Path directory;
@@ -72,24 +71,23 @@ class ElasticTorchrunTest {
     @ParameterizedTest(name = "rank {0}, {1} restarts of torchrun")
     @CsvSource({"0, 3, 1", "1, 3, 0", "1, 0, 1"})
     void allTasksSaveACheckpointAndTheJobResumesFromIt(int rank, int restarts, int preemptions) throws Exception {
+        UserShell shell = new UserShell(CLUSTER.layout());
         Path notes = Files.createFile(directory.resolve("notes"));
         String name = "train-" + rank + "-" + restarts;
-        Path file = Files.writeString(
-                directory.resolve("job.yaml"),
-                """
+        Path file = Files.writeString(directory.resolve("job.yaml"), """
                 name: %s
                 retry: {maxAttempts: 1}
                 checkpoint: {interval: 1h, signal: SIGUSR1, grace: 10m, where: '%s'}
                 groups:
                 - {name: main, count: 2, minCount: 1, resources: {cpu: 1, memory: 2Gi}, command: [sh, '%s', '%s', '%d', '%s', '%s']}
                 """.formatted(
-                                name,
-                                directory,
-                                Files.writeString(directory.resolve("wrapper.sh"), WRAPPER),
-                                Frameworks.bin("python").resolve("torchrun"),
-                                restarts,
-                                Files.writeString(directory.resolve("train.py"), TRAIN),
-                                notes));
+                        name,
+                        directory,
+                        Files.writeString(directory.resolve("wrapper.sh"), WRAPPER),
+                        Frameworks.bin("python").resolve("torchrun"),
+                        restarts,
+                        Files.writeString(directory.resolve("train.py"), TRAIN),
+                        notes));
         UserShell.Result submitted = shell.run("ssctl job submit -f " + file);
         assertThat(submitted.exitCode()).as(submitted.output()).isZero();
         await().atMost(PATIENCE).until(() -> Files.readAllLines(notes).size() == 2);
@@ -97,7 +95,8 @@ class ElasticTorchrunTest {
         try {
             shell.run("ssctl reservation create firmware --duration 1h --nodes "
                     + api.job(name).getTasks(rank).getNode());
-            await().atMost(PATIENCE).until(() -> JobPhases.isFinished(api.job(name).getJob()));
+            await().atMost(PATIENCE)
+                    .until(() -> JobPhases.isFinished(api.job(name).getJob()));
         } finally {
             shell.run("ssctl reservation delete firmware");
         }

@@ -70,7 +70,8 @@ class GpuNodeTest {
 
             fabric("Completed");
             assertThat(shell.run("ssctl job wait train").exitCode()).isZero();
-            assertThat(shell.run("ssctl node cordon n1 && ssctl node test 'n[1]' --include-cordoned --expect-devices gpu:h100:1")
+            assertThat(shell.run(
+                                    "ssctl node cordon n1 && ssctl node test 'n[1]' --include-cordoned --expect-devices gpu:h100:1")
                             .output())
                     .containsPattern("n1 +inventory +1 H100 .* ok")
                     .containsPattern("n1 +devices +1 H100 +1 +ok")

@@ -121,7 +121,8 @@ class NodePairsTest {
                             .output())
                     .containsPattern("n1 +slow")
                     .contains("2 of 3 nodes passed", "n1 keeps the cordon");
-            assertThat(shell.run("ssctl node test --include-cordoned --pairs n1,n2" + slow).output())
+            assertThat(shell.run("ssctl node test --include-cordoned --pairs n1,n2" + slow)
+                            .output())
                     .contains("n1,n2: There was nothing to compare");
             assertThat(shell.run("ssctl node test --pairs --domain r7 --min-bandwidth 400Gbps" + slow)
                             .output())

@@ -57,6 +57,9 @@ public final class StallJobHandler {
 
     private static void end(StateTransaction txn, JobEntry entry, StallJob command) {
         Job job = entry.job();
+        if (FailedAttempts.requeueIfPreempted(txn, job, "stalled: " + command.getDiagnosis())) {
+            return;
+        }
         List<SuspectRank> suspects = command.getSuspectsList().stream()
                 .limit(StallLimits.SUSPECTS_MAX)
                 .toList();

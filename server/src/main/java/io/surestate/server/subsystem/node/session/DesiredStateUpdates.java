@@ -77,8 +77,14 @@ final class DesiredStateUpdates {
         StateView view = views.newest();
         pending.addAll(changed.takeUpTo(view.revision()));
         GangRanks rankCache = new GangRanks(view.state());
-        notifyGangs(view, changed.takeFirstTasksUpTo(view.revision()), entry -> entry.job().hasReplicaOf());
-        notifyGangs(view, changed.takeCheckpointingUpTo(view.revision()), entry -> entry.tasks().stream().anyMatch(Task::getLeaving));
+        notifyGangs(
+                view,
+                changed.takeFirstTasksUpTo(view.revision()),
+                entry -> entry.job().hasReplicaOf());
+        notifyGangs(
+                view,
+                changed.takeCheckpointingUpTo(view.revision()),
+                entry -> entry.tasks().stream().anyMatch(Task::getLeaving));
         changed.takeSegmentsUpTo(view.revision())
                 .forEach(job -> pending.addAll(rankCache.segments().members(job).keySet()));
         long nowNanos = monotonicNanos.getAsLong();

@@ -141,10 +141,7 @@ final class DesiredTasks {
                         allocation.getTask().getGroup(), allocation.getTask().getIndex())
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
                 .map(task -> ReplicaTasks.complete(
-                        rankCache.state(),
-                        entry.job(),
-                        task,
-                        desired(entry, rankCache, task, allocation)))
+                        rankCache.state(), entry.job(), task, desired(entry, rankCache, task, allocation)))
                 .map(task -> TaskEditions.forStart(rankCache.state().meta(), task))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task

@@ -75,7 +75,9 @@ class CheckpointRequestsTest {
         assertThat(sentTo(0).getStop()).isFalse();
         assertThat(sentTo(1).getStop()).isTrue();
         assertThat(sentTo(1).getCheckpointFirst()).isTrue();
-        assertThat(sentTo(0).getCheckpointRequest()).isNotZero().isEqualTo(sentTo(1).getCheckpointRequest());
+        assertThat(sentTo(0).getCheckpointRequest())
+                .isNotZero()
+                .isEqualTo(sentTo(1).getCheckpointRequest());
     }
 
     @Test
