@@ -39,5 +39,7 @@ public enum SimFeature {
     /** Gangs wait for one of the domains that {@link #IMEX_CHANNELS} makes, have slices in them, and shrink by them. Whole domains are drained. */
     FEW_DOMAINS,
     /** The jobs that {@link #RERUNS} forbids a second start also ignore cordons. */
-    IGNORED_CORDONS
+    IGNORED_CORDONS,
+    /** An elastic gang has a slice in each domain of {@link #IMEX_CHANNELS}, and loses nodes to drains. The wait for a domain is limited. */
+    ELASTIC_SLICES
 }

@@ -3,7 +3,6 @@ package io.surestate.testkit.sim;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.server.replication.commit.CommandOutcome;
 import java.util.List;
@@ -14,7 +13,6 @@ final class SimWorkload {
     private static final int CANCELLED_ONE_IN = 8;
     private static final int FORCED_ONE_IN = 3;
     private static final int HOOK_MILLIS_MAX = 5_000;
-    private static final long MAX_DOMAIN_WAIT_MILLIS = 2_000;
     /** By then no report is late any more. */
     private static final long TIGHT_LIMITS_AFTER_MILLIS = 30_000;
 
@@ -28,8 +26,8 @@ final class SimWorkload {
 
     void submitJobs() {
         Random random = world.random();
-        if (settings.has(SimFeature.FEW_DOMAINS)) {
-            world.events().after(settings.faultMillis() / 2, "", this::limitDomainWaits);
+        if (settings.has(SimFeature.ELASTIC_SLICES)) {
+            new SimElasticSlices(world).begin();
         }
         for (int i = 0; i < settings.jobs(); i++) {
             Job job = vary(plain(i));
@@ -41,12 +39,6 @@ final class SimWorkload {
                 world.events().after(random.nextInt((int) settings.faultMillis()), "", this::cancelOne);
             }
         }
-    }
-
-    private void limitDomainWaits() {
-        Envelope.Builder command = Envelope.newBuilder();
-        command.getSetQueueSettingsBuilder().getSettingsBuilder().setMaxDomainWaitMillis(MAX_DOMAIN_WAIT_MILLIS);
-        world.client().ask(command, done -> world.events().count("max-domain-wait"));
     }
 
     /** Call it when the faults end. */

@@ -150,14 +150,23 @@ class SwarmTest {
                 .forEach(settings ->
                         seen.addAll(Seeds.run(settings, directory).counted().keySet()));
 
-        assertThat(seen)
-                .contains(
-                        "domain-cordons",
-                        "restart-awaits-replacement",
-                        "max-domain-wait",
-                        "broken-slice-released",
-                        "restart-for-first-task",
-                        "failure-after-preemption");
+        assertThat(seen).contains("domain-cordons", "restart-awaits-replacement");
+    }
+
+    @Test
+    @Tag("simulation")
+    void elasticGangsLoseTheirFirstTaskASliceAndPreemptedTasks() {
+        Set<String> missing = new TreeSet<>(Set.of(
+                "restart-for-first-task", "broken-slice-released", "failure-after-preemption", "max-domain-wait"));
+        for (long seed = 1; seed <= ALL && !missing.isEmpty(); seed++) {
+            SimSettings settings = SimSettings.of(seed)
+                    .withElectionsOnly(10_000)
+                    .with(SimFeature.ELASTIC_SLICES, SimFeature.IMEX_CHANNELS, SimFeature.ELASTIC_GANGS);
+            if (settings.agents() >= SimElasticSlices.NODES_MIN && settings.agents() <= SimElasticSlices.NODES_MAX) {
+                missing.removeAll(Seeds.run(settings, directory).counted().keySet());
+            }
+        }
+        assertThat(missing).isEmpty();
     }
 
     @Test
