@@ -47,10 +47,14 @@ class ElasticTorchrunTest {
                 time.sleep(0.1)
             """;
 
-    /** The signal would end torchrun, so this script passes it on to the worker as a file. */
+    /**
+     * The signal would end torchrun, so this script passes it on to the worker as a file. With a shared store, torchrun 2.10 fails when
+     * the node to which it gave its own rank 0 leaves.
+     */
     private static final String WRAPPER = """
             trap ': > asked' USR1
-            GLOO_SOCKET_IFNAME=lo "$1" --nnodes 1:2 --nproc-per-node 1 --max-restarts "$2" --local-addr 127.0.0.1 \\
+            export GLOO_SOCKET_IFNAME=lo TORCH_DISABLE_SHARE_RDZV_TCP_STORE=1
+            "$1" --nnodes 1:2 --nproc-per-node 1 --max-restarts "$2" --local-addr 127.0.0.1 \\
               --rdzv-backend c10d --rdzv-endpoint "127.0.0.1:$MASTER_PORT" --rdzv-id "$SURESTATE_JOB_UID" \\
               --rdzv-conf "is_host=$((RANK == 0)),last_call_timeout=5" "$3" "$4" &
             while wait $!; code=$?; kill -0 $! 2>/dev/null; do :; done
