@@ -113,7 +113,9 @@ record ScriptedLog(TestCluster cluster) {
     }
 
     private void cancel(String uid) {
-        cluster.reportAll(uid, TaskState.TASK_STATE_CANCELLED);
+        cluster.tasks(uid).stream()
+                .filter(task -> task.getState() == TaskState.TASK_STATE_STOPPING)
+                .forEach(task -> cluster.report(task, TaskState.TASK_STATE_CANCELLED));
         cluster.run(Commands.cancel(uid));
     }
 
