@@ -8,14 +8,14 @@ import io.surestate.log.v1.Envelope;
 import java.util.List;
 
 /**
- * Runs an elastic gang of two slices with a node for each task, and drains the node of its first or last task without notice. Other
+ * Runs an elastic gang of two slices with a node for each task, and drains the node of its last and of its first task in turn, without notice. Other
  * jobs then want the rest of the broken slice. Not thread-safe.
  */
 final class SimElasticSlices {
     /** So many nodes have room for a slice in each of the two domains. */
-    static final int NODES_MIN = 4;
+    private static final int NODES_MIN = 4;
 
-    static final int NODES_MAX = 7;
+    private static final int NODES_MAX = 7;
 
     private static final int TASKS = 4;
     /** The gang comes before all other jobs, so that it grows to its full size. */
@@ -30,14 +30,21 @@ final class SimElasticSlices {
 
     private final SimWorld world;
     private int submitted;
+    private int drains;
 
     SimElasticSlices(SimWorld world) {
         this.world = world;
     }
 
+    /** Returns whether the cluster has two domains of a few nodes each. */
+    static boolean fits(SimSettings settings) {
+        return settings.has(SimFeature.IMEX_CHANNELS)
+                && settings.agents() >= NODES_MIN
+                && settings.agents() <= NODES_MAX;
+    }
+
     void begin() {
-        SimSettings settings = world.settings();
-        if (!settings.has(SimFeature.IMEX_CHANNELS) || settings.agents() < NODES_MIN || settings.agents() > NODES_MAX) {
+        if (!fits(world.settings())) {
             return;
         }
         Envelope.Builder limit = Envelope.newBuilder();
@@ -81,7 +88,7 @@ final class SimElasticSlices {
             world.events().after(LOOK_MILLIS, "", () -> disturb(uid));
             return;
         }
-        String node = nodes.get(world.random().nextBoolean() ? 0 : TASKS - 1);
+        String node = nodes.get(drains++ % 2 == 0 ? TASKS - 1 : 0);
         Envelope.Builder drain = Envelope.newBuilder();
         drain.getCordonNodeBuilder()
                 .setNode(node)

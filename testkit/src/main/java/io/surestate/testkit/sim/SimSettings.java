@@ -120,6 +120,11 @@ public record SimSettings(
         return copy(everyMillis, 0, 0, Math.max(1, schedulers), true, features, liveness);
     }
 
+    /** Returns the same settings without outside schedulers, which evict gangs at random. */
+    SimSettings withoutSchedulers() {
+        return copy(faultEveryMillis, lossPerMille, repeatedPerMille, 0, electionsOnly, features, liveness);
+    }
+
     /** The same cluster and faults, with these features. */
     SimSettings with(SimFeature... others) {
         return copy(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,14 +156,24 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
-    void elasticGangsLoseTheirFirstTaskASliceAndPreemptedTasks() {
-        Set<String> missing = new TreeSet<>(Set.of(
-                "restart-for-first-task", "broken-slice-released", "failure-after-preemption", "max-domain-wait"));
+    void elasticGangsLoseTheirFirstTaskOrASlice() {
+        assertReached(
+                SimSettings::withoutSchedulers, "restart-for-first-task", "broken-slice-released", "max-domain-wait");
+    }
+
+    @Test
+    @Tag("simulation")
+    void elasticGangsFailAfterAPreemption() {
+        assertReached(UnaryOperator.identity(), "failure-after-preemption");
+    }
+
+    /** Runs seeds with elastic slices until each of these cases has occurred. */
+    private void assertReached(UnaryOperator<SimSettings> variant, String... cases) {
+        Set<String> missing = new TreeSet<>(Set.of(cases));
         for (long seed = 1; seed <= ALL && !missing.isEmpty(); seed++) {
-            SimSettings settings = SimSettings.of(seed)
-                    .withElectionsOnly(10_000)
+            SimSettings settings = variant.apply(SimSettings.of(seed).withElectionsOnly(10_000))
                     .with(SimFeature.ELASTIC_SLICES, SimFeature.IMEX_CHANNELS, SimFeature.ELASTIC_GANGS);
-            if (settings.agents() >= SimElasticSlices.NODES_MIN && settings.agents() <= SimElasticSlices.NODES_MAX) {
+            if (SimElasticSlices.fits(settings)) {
                 missing.removeAll(Seeds.run(settings, directory).counted().keySet());
             }
         }
