@@ -16,7 +16,8 @@ public enum Release {
     V0_3_0("0.3.0", 8),
     V0_4_0("0.4.0", 9),
     V0_5_0("0.5.0", 10),
-    V0_6_0("0.6.0", 11);
+    V0_6_0("0.6.0", 11),
+    V0_7_0("0.7.0", 12);
 
     /** {@code .ci/release} exits with this code if the repository lacks the commit. */
     private static final int NO_COMMIT = 3;

@@ -142,6 +142,9 @@ record ReleasedData(Release release, Path directory) {
         if (release.hasLevel(FeatureLevels.USAGE_SUMS)) {
             lists.addAll(List.of("job get either", "job get bulk"));
         }
+        if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
+            lists.addAll(List.of("job get once", "job get elastic", "job events resumed"));
+        }
         return lists;
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the data of {@link ReleasedDataTest} with the programs of a release:
- * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_6_0}.
+ * {@code .ci/test ReleasedDataWriter -Dreleased.data=V0_7_0}.
  */
 @ExtendWith(ReleasedAddressLock.class)
 class ReleasedDataWriter {
@@ -87,6 +87,9 @@ class ReleasedDataWriter {
                 }
                 if (release.hasLevel(FeatureLevels.USAGE_SUMS)) {
                     fillAccounting(api);
+                }
+                if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
+                    fillDomainsAndReruns(api);
                 }
                 ssctl("backup", data.backup().toString());
             }
@@ -231,6 +234,34 @@ class ReleasedDataWriter {
         await().atMost(SOON)
                 .until(() ->
                         !api.status().getMeta().getHistoryMarks().getSummed().isEmpty());
+    }
+
+    /** Stores what a release with waits for domains and rollbacks has besides. */
+    private void fillDomainsAndReruns(Api api) throws IOException {
+        ssctl("cluster queue --domain-wait 20m --slurm-edition 2".split(" ", -1));
+        Path near = Files.writeString(directory.resolve("near.yaml"), "jobclass: {name: near, domainWait: 5m}");
+        ssctl("apply", "-f", near.toString());
+        submitHeld("once", "class: near, timeLimit: 30m, noRequeue: true, ignoreCordons: true, command: train");
+        submitHeld("elastic", """
+                domainWait: 10m, maxDomains: 2, resizeTime: 3m, checkpoint: {interval: 1h, rollBackAfter: 2},
+                retry: {maxAttempts: 5},
+                groups: [{name: main, count: 3, minCount: 1, command: [train]}]""");
+        Path resumed = Files.writeString(directory.resolve("resumed.yaml"), """
+                {name: resumed, checkpoint: {interval: 1h}, env: {FAKE_RUN_MILLIS: "0"}, resources: {gpu: 8}, command: train}
+                """);
+        ssctl("job", "submit", "-f", resumed.toString());
+        awaitPhase(api, "resumed", JobPhase.JOB_PHASE_SUCCEEDED);
+        ssctl("job requeue resumed --finished --from-step 0".split(" ", -1));
+        awaitPhase(api, "resumed", JobPhase.JOB_PHASE_SUCCEEDED);
+        ssctl("node", "cordon", "fake-[00001-00002]", "--reason", "coolant");
+        ssctl("node", "uncordon", "fake-[00001-00002]");
+        ssctl("node", "cordon", api.nodes().getNodes(0).getName(), "--reason", "fan noise");
+    }
+
+    private void submitHeld(String name, String keys) throws IOException {
+        Path job = Files.writeString(
+                directory.resolve(name + ".yaml"), "{name: %s, held: true, %s}".formatted(name, keys));
+        ssctl("job", "submit", "-f", job.toString());
     }
 
     private String ssctl(String... arguments) throws IOException {

@@ -25,6 +25,9 @@ record ReleasedSsctl(String classPath, Path directory, Map<String, String> envir
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "-cp",
                 classPath,
                 "io.surestate.cli.SsctlMain"));

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("upgrades")
 class StrictEditionTest {
     private static final Duration SOON = Duration.ofMinutes(3);
-    private static final Map<Integer, String> REPORTS = Map.of(1, "Killed by signal 11", 2, "Segmentation fault");
+    private static final Map<Integer, String> REPORTS =
+            Map.of(1, "Killed by signal 11", 2, "Segmentation fault", 3, "Segmentation fault");
     private static final String AGENT = "n1";
 
     @TempDir
@@ -30,7 +31,7 @@ class StrictEditionTest {
     private String server;
 
     @ParameterizedTest
-    @CsvSource({"V0_5_0, 1, 2", "V0_6_0, 2, 1"})
+    @CsvSource({"V0_5_0, 1, 2", "V0_6_0, 2, 1", "V0_7_0, 3, 1"})
     void jobsKeepTheirEdition(Release release, int own, int other) throws Exception {
         ClusterLayout layout = ClusterLayout.of(directory, 1).with(ClusterLayout.Timing.ofLease(Duration.ofHours(1)));
         server = layout.endpoint(0).toString();
