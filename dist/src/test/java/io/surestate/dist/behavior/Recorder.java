@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Runs the cases on an installation. The results and logs stay in {@code dist/target/behavior}. */
 final class Recorder {
     /** Each of these releases has a directory with the cases that it was the first to support. The oldest comes first. */
-    static final List<String> RELEASES = List.of("0.4.0", "0.5.0", "0.6.0");
+    static final List<String> RELEASES = List.of("0.4.0", "0.5.0", "0.6.0", "0.7.0");
 
     private static final Path SOURCE =
             Path.of(System.getProperty("surestate.source", "..")).toAbsolutePath();

@@ -21,6 +21,11 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Tag("upgrades")
 class ReleasedBehaviorIT {
+    /** The releases to compare. The option {@code -Dbehavior.releases=0.6.0,0.7.0} selects some, since each takes minutes. */
+    static final List<String> COMPARED =
+            List.of(System.getProperty("behavior.releases", String.join(",", Recorder.RELEASES))
+                    .split(",", -1));
+
     private static final Map<String, Recording> RELEASES = new HashMap<>();
 
     /** These recordings of this build are by the release from which it took the cluster, and with it the edition of strict mode. */
@@ -28,16 +33,24 @@ class ReleasedBehaviorIT {
 
     @BeforeAll
     static void runTheCases() throws IOException, InterruptedException {
+        assertThat(COMPARED).isSubsetOf(Recorder.RELEASES);
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can make the namespaces");
         assumeTrue(Files.exists(Path.of("/usr/bin/mpirun.openmpi")), "Open MPI is missing: run .ci/packages");
-        for (String version : Recorder.RELEASES) {
+        for (String version : COMPARED) {
             RELEASES.put(version, Recorder.ofRelease(version));
         }
-        for (String version : Recorder.RELEASES.subList(1, Recorder.RELEASES.size())) {
-            UPGRADED.put(version, Recorder.ofThisBuild(version));
+        for (String version : COMPARED) {
+            // Version 0.4.0 has no strict mode and creates every cluster, so it needs no run of its own.
+            String origin = version.equals("0.4.0") ? "0.5.0" : version;
+            if (!UPGRADED.containsKey(origin)) {
+                UPGRADED.put(origin, Recorder.ofThisBuild(origin));
+            }
+            UPGRADED.put(version, UPGRADED.get(origin));
         }
-        // Version 0.4.0 has no strict mode and creates every cluster, so it needs no run of its own.
-        UPGRADED.put("0.4.0", UPGRADED.get("0.5.0"));
+    }
+
+    private static void assumeCompared(String... versions) {
+        assumeTrue(COMPARED.containsAll(List.of(versions)), "behavior.releases leaves out a release of this test");
     }
 
     private static Corrections corrections() throws IOException {
@@ -45,7 +58,7 @@ class ReleasedBehaviorIT {
     }
 
     @ParameterizedTest
-    @FieldSource("io.surestate.dist.behavior.Recorder#RELEASES")
+    @FieldSource("COMPARED")
     void everyCaseSucceedsOrFailsAsItDeclares(String version) {
         assertThat(UPGRADED.get(version).cases())
                 .hasSizeGreaterThan(200)
@@ -55,7 +68,7 @@ class ReleasedBehaviorIT {
     }
 
     @ParameterizedTest
-    @FieldSource("io.surestate.dist.behavior.Recorder#RELEASES")
+    @FieldSource("COMPARED")
     void everyDifferenceFromAReleaseIsACorrection(String version) throws IOException {
         List<String> problems =
                 corrections().problems(version, RELEASES.get(version).differences(UPGRADED.get(version)));
@@ -76,6 +89,7 @@ class ReleasedBehaviorIT {
 
     @Test
     void theCasesTellTheEditionsApart() {
+        assumeCompared("0.5.0", "0.6.0");
         assertThat(String.join("\n", UPGRADED.get("0.5.0").differences(UPGRADED.get("0.6.0"))))
                 .contains(
                         "sinfo -V",
@@ -95,6 +109,7 @@ class ReleasedBehaviorIT {
     /** Version 0.5.0 takes the place of this build, and has a known break in each of these cases. */
     @Test
     void theComparisonFindsTheBreaksOfARelease() throws IOException {
+        assumeCompared("0.4.0", "0.5.0");
         List<String> problems =
                 corrections().problems("0.4.0", RELEASES.get("0.4.0").differences(RELEASES.get("0.5.0")));
 
