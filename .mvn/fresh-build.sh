@@ -26,7 +26,7 @@ build() {
   [ -n "${JAVA_HOME:-}" ] || command -v javac >/dev/null || missing javac "JDK 17 or newer" default-jdk-headless
   echo "$program: building Surestate; this takes a minute or two, and longer while Maven downloads" >&2
   started=$(mktemp)
-  if ! (cd "$top" && mvn -q -B -ntp -Dstyle.color=never -Dmaven.test.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true '-P!lint' -pl "$module" -am package) >&2; then
+  if ! (cd "$top" && mvn -q -B -ntp -Dstyle.color=never -Dmaven.test.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -pl "$module" -am package) >&2; then
     rm -f "$started"
     echo "$program: the build failed; the reason stands above" >&2
     exit 1

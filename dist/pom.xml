@@ -192,9 +192,6 @@
                 <!-- The jar of ssctl names its libraries relative to the installed directory, where javac does not find them: no "path". -->
                 <arg>-Xlint:all,-processing,-path</arg>
                 <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>${lint.tests}</arg>
               </compilerArgs>
             </configuration>
           </execution>
