@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records logs for {@link RecordedLogsTest}. Run it at a release, or for a new transition, with {@code -Dtest=RecordedLogWriter
+ * Records logs for {@link RecordedLogsTest}. Run it at a release, or for a new transition, with {@code .ci/test RecordedLogWriter
  * -Dlogs.release=0.5.0 -Dlogs.level=10 -Dlogs.seeds=scripted,1,2,swarm-17}. The testkit's {@code SwarmLogWriter} must have exported
  * the swarm seeds. It never replaces a log, since what a release computed does not change.
  */

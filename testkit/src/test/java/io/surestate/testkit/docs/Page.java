@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Builds a generated Markdown page. One thread. */
 final class Page {
-    static final String REGENERATE =
-            "mvn test -pl testkit -am -Dtest=ReferencePagesTest -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.write";
+    static final String REGENERATE = ".ci/test ReferencePagesTest -Ddocs.write";
 
     private final StringBuilder text = new StringBuilder();
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Exports the committed logs of swarm seeds, which {@code RecordedLogWriter} of the module {@code statemachine} then records. Run it
- * with {@code -Dtest=SwarmLogWriter -DswarmSeeds=17,33}.
+ * with {@code .ci/test SwarmLogWriter -DswarmSeeds=17,33}.
  */
 @EnabledIfSystemProperty(named = "swarmSeeds", matches = ".+")
 class SwarmLogWriter {
