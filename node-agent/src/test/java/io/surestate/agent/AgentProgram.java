@@ -50,6 +50,8 @@ final class AgentProgram implements AutoCloseable {
                                             "-Xmx64m",
                                             "-XX:+UseSerialGC",
                                             "-XX:TieredStopAtLevel=1",
+                                            "-XX:+UnlockDiagnosticVMOptions",
+                                            "-XX:-BytecodeVerificationRemote",
                                             "-cp",
                                             System.getProperty("java.class.path"),
                                             AgentMain.class.getName(),

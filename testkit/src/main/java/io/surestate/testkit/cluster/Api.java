@@ -45,6 +45,7 @@ public final class Api implements AutoCloseable {
 
     private final ClusterClient client;
     private final Duration timeout;
+    private final String tenant;
 
     public Api(List<Endpoint> servers) {
         this(servers, Credentials.plaintext());
@@ -55,8 +56,18 @@ public final class Api implements AutoCloseable {
     }
 
     public Api(List<Endpoint> servers, Credentials credentials, Duration timeout) {
+        this(new ClusterClient(servers, new Random(), credentials), timeout, "");
+    }
+
+    private Api(ClusterClient client, Duration timeout, String tenant) {
+        this.client = client;
         this.timeout = timeout;
-        client = new ClusterClient(servers, new Random(), credentials);
+        this.tenant = tenant;
+    }
+
+    /** Returns the calls for the jobs of another tenant. Both share one client, which either closes. */
+    public Api inTenant(String other) {
+        return new Api(client, timeout, other);
     }
 
     public static Api of(ClusterLayout layout) {
@@ -104,7 +115,9 @@ public final class Api implements AutoCloseable {
         return client.call(
                 JobsGrpc.getSubmitJobMethod(),
                 SubmitJobRequest.newBuilder()
-                        .setHeader(RequestHeader.newBuilder().setRequestId(requestId))
+                        .setHeader(RequestHeader.newBuilder()
+                                .setRequestId(requestId)
+                                .setTenant(tenant))
                         .setJob(job)
                         .build(),
                 timeout);
@@ -113,13 +126,15 @@ public final class Api implements AutoCloseable {
     public GetJobResponse job(String name) {
         return client.call(
                 JobsGrpc.getGetJobMethod(),
-                GetJobRequest.newBuilder().setJob(name).build(),
+                GetJobRequest.newBuilder().setTenant(tenant).setJob(name).build(),
                 timeout);
     }
 
     /** Live jobs; few enough for one page. */
     public List<Job> jobs() {
-        return client.call(JobsGrpc.getListJobsMethod(), ListJobsRequest.getDefaultInstance(), timeout)
+        ListJobsRequest.Builder request = ListJobsRequest.newBuilder();
+        request.getFilterBuilder().setTenant(tenant);
+        return client.call(JobsGrpc.getListJobsMethod(), request.build(), timeout)
                 .getJobsList();
     }
 
@@ -128,7 +143,8 @@ public final class Api implements AutoCloseable {
                 JobsGrpc.getCancelJobMethod(),
                 CancelJobRequest.newBuilder()
                         .setHeader(RequestHeader.newBuilder()
-                                .setRequestId(UUID.randomUUID().toString()))
+                                .setRequestId(UUID.randomUUID().toString())
+                                .setTenant(tenant))
                         .setJob(job)
                         .build(),
                 timeout);
@@ -137,7 +153,10 @@ public final class Api implements AutoCloseable {
     public List<JobEvent> events(String name) {
         return client.call(
                         JobsGrpc.getListJobEventsMethod(),
-                        ListJobEventsRequest.newBuilder().setJob(name).build(),
+                        ListJobEventsRequest.newBuilder()
+                                .setTenant(tenant)
+                                .setJob(name)
+                                .build(),
                         timeout)
                 .getEventsList();
     }

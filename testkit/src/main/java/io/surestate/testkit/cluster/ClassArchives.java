@@ -45,7 +45,7 @@ final class ClassArchives {
     /** Class path, archive and main class of a program, as arguments of its virtual machine. */
     static synchronized List<String> arguments(String mainClass) {
         if (!inJars("surestate-server") || !inJars("surestate-node-agent")) {
-            return List.of("-cp", CLASS_PATH, mainClass);
+            return withoutArchive(CLASS_PATH, mainClass);
         }
         Path directory = archives == null ? make() : archives;
         Path archive = directory.resolve(mainClass + ".jsa");
@@ -58,6 +58,12 @@ final class ClassArchives {
         arguments.add(
                 making && mainClass.equals(ServerMain.class.getName()) ? TrainingMain.class.getName() : mainClass);
         return arguments;
+    }
+
+    /** Returns the arguments of a program that has no archive. It starts faster if its classes are not verified. */
+    static List<String> withoutArchive(String classPath, String mainClass) {
+        return List.of(
+                "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote", "-cp", classPath, mainClass);
     }
 
     /** Returns the archive of ssctl, which was made with {@link #jars}. */

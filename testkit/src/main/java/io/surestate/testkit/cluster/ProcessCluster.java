@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<String, List<String>> wrappers = new HashMap<>();
     private final Map<String, String> classPaths = new HashMap<>();
     private final Map<String, Map<String, String>> environments = new HashMap<>();
+    private Optional<JvmCluster> embedded = Optional.empty();
 
     private ProcessCluster(ClusterLayout layout) {
         this.layout = layout;
@@ -105,6 +107,16 @@ public final class ProcessCluster implements AutoCloseable {
             cluster.bootstrapServer(server);
         }
         FirstEntries.await(layout, cluster::close);
+        return cluster;
+    }
+
+    /**
+     * Starts the servers of a new cluster in this JVM, whose code is warm, for a fraction of a process's start. Only the agents are
+     * processes, so the test cannot signal a server or read its log file.
+     */
+    public static ProcessCluster withEmbeddedServers(ClusterLayout layout) {
+        ProcessCluster cluster = new ProcessCluster(layout);
+        cluster.embedded = Optional.of(JvmCluster.start(layout));
         return cluster;
     }
 
@@ -355,12 +367,7 @@ public final class ProcessCluster implements AutoCloseable {
         command.addAll(List.of(JVM_FLAGS.strip().split(" +", -1)));
         command.addAll(
                 classPaths.containsKey(name)
-                        ? List.of(
-                                "-XX:+UnlockDiagnosticVMOptions",
-                                "-XX:-BytecodeVerificationRemote",
-                                "-cp",
-                                classPaths.get(name),
-                                mainClass)
+                        ? ClassArchives.withoutArchive(classPaths.get(name), mainClass)
                         : ClassArchives.arguments(mainClass));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -425,5 +432,6 @@ public final class ProcessCluster implements AutoCloseable {
             kill(name);
         }
         agentConfigs.keySet().forEach(name -> NodeProcesses.killAll(agentDirectory(name)));
+        embedded.ifPresent(JvmCluster::close);
     }
 }

@@ -1,21 +1,34 @@
 package io.surestate.testkit.cluster;
 
+import static org.awaitility.Awaitility.await;
+
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.client.SurestateException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Submits small jobs from several threads until it is closed, each with a request id of its own, and remembers what was acknowledged and
- * what is unknown.
+ * what is unknown. It submits at full speed around each {@link #awaitMore}, and otherwise at a low rate, which leaves the cores to
+ * the servers that start.
  */
 public final class SubmitLoad implements AutoCloseable {
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final long SLOW_INTERVAL_MILLIS = 200;
+
+    /** The burst outlasts the wait by so many submits, so that requests are in flight when the test injects its fault. */
+    private static final int BURST_TAIL = 60;
+
+    private final Semaphore burst = new Semaphore(0);
     private final ClusterLayout layout;
     private final AtomicInteger next = new AtomicInteger();
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
@@ -36,6 +49,7 @@ public final class SubmitLoad implements AutoCloseable {
     private void run() {
         try (Api api = Api.of(layout)) {
             while (!stopping) {
+                awaitTurn();
                 String id = "load-" + next.incrementAndGet();
                 try {
                     acknowledged.put(id, api.submit(job(id), id).getJob().getUid());
@@ -47,7 +61,22 @@ public final class SubmitLoad implements AutoCloseable {
                     }
                 }
             }
+        } catch (InterruptedException interrupted) {
+            unexpected.add(interrupted);
         }
+    }
+
+    /** Returns at once during a burst, and otherwise after the interval of the low rate. */
+    private void awaitTurn() throws InterruptedException {
+        boolean unused = burst.tryAcquire(SLOW_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Starts a burst, and returns once so many more submits are acknowledged. */
+    public void awaitMore(int submits) {
+        int goal = acknowledged.size() + submits;
+        burst.drainPermits();
+        burst.release(submits + BURST_TAIL);
+        await().pollInterval(Duration.ofMillis(5)).atMost(SOON).until(() -> acknowledged.size() >= goal);
     }
 
     /** The job that belongs to a request id. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.client.SurestateException;
 import io.surestate.server.replication.disk.Directories;
 import io.surestate.testkit.directory.MemoryDirectories;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One server with nodes for all tests of a class; each leaves no job behind. */
+/** All tests of a class share one server and its nodes. Each has a tenant of its own, and leaves no job behind in any tenant. */
 public final class SharedCluster implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -27,6 +28,12 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
     private @Nullable Path directory;
     private @Nullable ProcessCluster cluster;
     private @Nullable Api api;
+    private int finishedTests;
+
+    /** Returns a cluster without nodes. */
+    public static SharedCluster withoutNodes() {
+        return new SharedCluster(0, cluster -> {});
+    }
 
     /** Begins once so many nodes are there. */
     public SharedCluster(int nodes, Consumer<ProcessCluster> startNodes) {
@@ -34,6 +41,17 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
         this.startNodes = startNodes;
     }
 
+    /** Returns the tenant of the present test, in which no other test has had jobs. */
+    public String tenant() {
+        return "test-" + finishedTests;
+    }
+
+    /** Returns the calls for the jobs of {@link #tenant}. */
+    public Api tenantApi() {
+        return api().inTenant(tenant());
+    }
+
+    /** Returns the calls for the default tenant, which {@code ssctl} also uses. */
     public Api api() {
         return Optional.ofNullable(api).orElseThrow();
     }
@@ -47,7 +65,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
         Path made = MemoryDirectories.create("surestate");
         directory = made;
         ClusterLayout layout = ClusterLayout.of(made, 1);
-        ProcessCluster started = ProcessCluster.start(layout);
+        ProcessCluster started = ProcessCluster.withEmbeddedServers(layout);
         cluster = started;
         api = Api.of(layout);
         startNodes.accept(started);
@@ -56,13 +74,14 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
 
     @Override
     public void afterEach(ExtensionContext context) {
-        api().jobs().forEach(job -> cancel(job.getUid()));
+        finishedTests++;
+        api().jobs().forEach(this::cancel);
         await().atMost(SOON).until(() -> api().jobs().isEmpty());
     }
 
-    private void cancel(String job) {
+    private void cancel(Job job) {
         try {
-            api().cancel(job);
+            api().inTenant(job.getTenant()).cancel(job.getUid());
         } catch (SurestateException refused) {
             // It ended by itself meanwhile.
             assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_ILLEGAL_STATE);

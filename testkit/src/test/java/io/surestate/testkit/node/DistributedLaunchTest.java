@@ -104,7 +104,7 @@ public class DistributedLaunchTest {
         ClusterLayout layout = ClusterLayout.of(directory, 1, TestHosts.HERE)
                 .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
         shell = new UserShell(layout);
-        cluster = ProcessCluster.start(layout);
+        cluster = ProcessCluster.withEmbeddedServers(layout);
         Path gpus = StandInGpus.plugin(directory, 2);
         for (TestHosts.Host host : hosts.get().all()) {
             cluster.addAgentConfig("n" + host.number(), "discovery: {plugins: [\"" + gpus + "\"]}");

@@ -25,7 +25,7 @@ class RetryProcessTest {
     @RegisterExtension
     private static final SharedCluster CLUSTER = new SharedCluster(1, cluster -> cluster.startAgent("n1", "0", "1Gi"));
 
-    private final Api api = CLUSTER.api();
+    private final Api api = CLUSTER.tenantApi();
 
     /** Each takes the whole node. */
     private static Job job(String name, String... command) {

@@ -93,9 +93,7 @@ class JvmClusterTest {
         try (JvmCluster cluster = JvmCluster.start(layout);
                 SubmitLoad load = new SubmitLoad(layout, 3)) {
             for (int stop = 0; stop < stops; stop++) {
-                int before = load.acknowledged().size();
-                await().atMost(Duration.ofMinutes(2))
-                        .until(() -> load.acknowledged().size() > before);
+                load.awaitMore(10);
                 CompletableFuture.runAsync(() -> cluster.stop(0)).get(2, TimeUnit.MINUTES);
                 cluster.restart(0);
             }

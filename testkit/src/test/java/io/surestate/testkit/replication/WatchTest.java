@@ -15,6 +15,7 @@ import io.surestate.client.SurestateException;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.SharedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,10 +27,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 class WatchTest {
     private static final Duration OPEN_MAX = Duration.ofSeconds(30);
+
+    @RegisterExtension
+    private static final SharedCluster CLUSTER = SharedCluster.withoutNodes();
+
+    private final Api api = CLUSTER.tenantApi();
 
     @TempDir
     private Path directory;
@@ -49,29 +56,25 @@ class WatchTest {
 
     @Test
     void everyChangeAfterARevisionComesOnceAndInOrder() {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
-        try (JvmCluster cluster = JvmCluster.start(layout);
-                Api api = Api.of(layout)) {
-            long before = api.submit(Api.shellJob("before", 1, "true")).getRevision();
-            for (int i = 0; i < 5; i++) {
-                api.submit(Api.shellJob("job-" + i, 2, "true"));
-            }
-            List<String> names = new ArrayList<>();
-            long place = before;
-            try (AnswerStream<WatchResponse> watch =
-                    watch(api, before, WatchFilter.newBuilder().setJobs(true).build())) {
-                while (names.size() < 5) {
-                    WatchResponse change = watch.next();
-                    assertThat(change.getRevision()).isGreaterThanOrEqualTo(place);
-                    place = change.getRevision();
-                    change.getEventsList().stream()
-                            .filter(WatchEvent::hasJob)
-                            .forEach(event -> names.add(event.getJob().getName()));
-                }
-            }
-            assertThat(names).containsExactly("job-0", "job-1", "job-2", "job-3", "job-4");
-            assertThat(cluster.leader()).contains(0);
+        long before = api.submit(Api.shellJob("before", 1, "true")).getRevision();
+        for (int i = 0; i < 5; i++) {
+            api.submit(Api.shellJob("job-" + i, 2, "true"));
         }
+        List<String> names = new ArrayList<>();
+        long place = before;
+        try (AnswerStream<WatchResponse> watch =
+                watch(api, before, WatchFilter.newBuilder().setJobs(true).build())) {
+            while (names.size() < 5) {
+                WatchResponse change = watch.next();
+                assertThat(change.getRevision()).isGreaterThanOrEqualTo(place);
+                place = change.getRevision();
+                change.getEventsList().stream()
+                        .filter(WatchEvent::hasJob)
+                        .forEach(event -> names.add(event.getJob().getName()));
+            }
+        }
+        assertThat(names).containsExactly("job-0", "job-1", "job-2", "job-3", "job-4");
+        assertThat(api.status().getLeaderId()).isEqualTo("s1");
     }
 
     private static SurestateException refusal(Api api, WatchRequest request) {
@@ -84,65 +87,56 @@ class WatchTest {
 
     @Test
     void whatIsNoWatchIsRefusedByName() {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
-        try (JvmCluster cluster = JvmCluster.start(layout);
-                Api api = Api.of(layout)) {
-            long revision = api.submit(Api.shellJob("present", 1, "true")).getRevision();
-            List<WatchRequest.Builder> wrong = List.of(
-                    WatchRequest.newBuilder().setFromRevision(-1),
-                    WatchRequest.newBuilder().setFromRevision(revision + 1_000_000),
-                    WatchRequest.newBuilder().setFromRevision(1).setInitialList(true),
-                    WatchRequest.newBuilder().setResumeToken("no token"),
-                    WatchRequest.newBuilder().setFilter(WatchFilter.newBuilder().setTenant("UPPER")));
-            for (WatchRequest.Builder request : wrong) {
-                SurestateException refused = refusal(api, request.build());
-                assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
-                assertThat(refused.getMessage()).containsPattern("fromRevision|initialList|resumeToken|filter.tenant");
-            }
-            assertThat(cluster.leader()).contains(0);
+        long revision = api.submit(Api.shellJob("present", 1, "true")).getRevision();
+        List<WatchRequest.Builder> wrong = List.of(
+                WatchRequest.newBuilder().setFromRevision(-1),
+                WatchRequest.newBuilder().setFromRevision(revision + 1_000_000),
+                WatchRequest.newBuilder().setFromRevision(1).setInitialList(true),
+                WatchRequest.newBuilder().setResumeToken("no token"),
+                WatchRequest.newBuilder().setFilter(WatchFilter.newBuilder().setTenant("UPPER")));
+        for (WatchRequest.Builder request : wrong) {
+            SurestateException refused = refusal(api, request.build());
+            assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
+            assertThat(refused.getMessage()).containsPattern("fromRevision|initialList|resumeToken|filter.tenant");
         }
+        assertThat(api.status().getLeaderId()).isEqualTo("s1");
     }
 
     @Test
     void theListAndTheChangesAfterItMakeTheFinalList() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
-        try (JvmCluster cluster = JvmCluster.start(layout);
-                Api api = Api.of(layout);
-                Api writer = Api.of(layout)) {
-            for (int i = 0; i < 20; i++) {
-                api.submit(Api.shellJob("old-" + i, 2, "true"));
-            }
-            CompletableFuture<Long> written = CompletableFuture.supplyAsync(() -> {
-                for (int i = 0; i < 20; i++) {
-                    writer.submit(Api.shellJob("new-" + i, 2, "true"));
-                    writer.cancel("old-" + i);
-                }
-                return writer.submit(Api.shellJob("last", 1, "true")).getRevision();
-            });
-            Map<String, Job> seen = new HashMap<>();
-            long place = 0;
-            boolean listed = false;
-            try (AnswerStream<WatchResponse> watch =
-                    open(api, WatchRequest.newBuilder().setInitialList(true).build())) {
-                while (!written.isDone() || place < written.get(30, TimeUnit.SECONDS)) {
-                    WatchResponse message = watch.next();
-                    assertThat(message.getInitial()).isEqualTo(!listed);
-                    assertThat(message.getRevision()).isGreaterThanOrEqualTo(place);
-                    listed |= message.getLastInRevision();
-                    place = message.getRevision();
-                    message.getEventsList().forEach(event -> {
-                        if (event.hasJob()) {
-                            seen.put(event.getJob().getUid(), event.getJob());
-                        } else if (event.hasJobRemoved()) {
-                            seen.remove(event.getJobRemoved());
-                        }
-                    });
-                }
-            }
-            assertThat(seen.values()).containsExactlyInAnyOrderElementsOf(api.jobs());
-            assertThat(seen.values()).hasSize(21);
-            assertThat(cluster.leader()).contains(0);
+        for (int i = 0; i < 20; i++) {
+            api.submit(Api.shellJob("old-" + i, 2, "true"));
         }
+        CompletableFuture<Long> written = CompletableFuture.supplyAsync(() -> {
+            for (int i = 0; i < 20; i++) {
+                api.submit(Api.shellJob("new-" + i, 2, "true"));
+                api.cancel("old-" + i);
+            }
+            return api.submit(Api.shellJob("last", 1, "true")).getRevision();
+        });
+        Map<String, Job> seen = new HashMap<>();
+        long place = 0;
+        boolean listed = false;
+        try (AnswerStream<WatchResponse> watch =
+                open(api, WatchRequest.newBuilder().setInitialList(true).build())) {
+            while (!written.isDone() || place < written.get(30, TimeUnit.SECONDS)) {
+                WatchResponse message = watch.next();
+                assertThat(message.getInitial()).isEqualTo(!listed);
+                assertThat(message.getRevision()).isGreaterThanOrEqualTo(place);
+                listed |= message.getLastInRevision();
+                place = message.getRevision();
+                message.getEventsList().forEach(event -> {
+                    if (event.hasJob()) {
+                        seen.put(event.getJob().getUid(), event.getJob());
+                    } else if (event.hasJobRemoved()) {
+                        seen.remove(event.getJobRemoved());
+                    }
+                });
+            }
+        }
+        assertThat(seen.values()).containsExactlyInAnyOrderElementsOf(api.jobs());
+        assertThat(seen.values()).hasSize(21);
+        assertThat(api.status().getLeaderId()).isEqualTo("s1");
     }
 
     @Test

@@ -57,7 +57,7 @@ class RemoteJobChangesTest {
         eastLayout = layout("east");
         westLayout = layout("west");
         open.push(JvmCluster.start(eastLayout));
-        ProcessCluster peer = ProcessCluster.start(westLayout);
+        ProcessCluster peer = ProcessCluster.withEmbeddedServers(westLayout);
         open.push(peer);
         String account = System.getProperty("user.name").replace("root", "nobody");
         peer.addAgentConfig("n1", "drivers: {isolateJobs: false, tenantAccounts: {guests: " + account + "}}");

@@ -62,7 +62,7 @@ class AuthenticatedJobsTest {
                 .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         shell = new UserShell(layout, UserShell.publicClassPath(root));
-        cluster = ProcessCluster.start(layout);
+        cluster = ProcessCluster.withEmbeddedServers(layout);
         String config =
                 "discovery: {plugins: ['%s']}\ndrivers: {accounts: {alice: nobody, trusted: root}, mounts: ['%s', '%s']}"
                         .formatted(

@@ -45,7 +45,7 @@ final class SlurmSite implements AutoCloseable {
         for (String command : COMMANDS.split(" ", -1)) {
             UserShell.script(commands.resolve(command), "exec ssctl slurm " + command + " \"$@\"");
         }
-        cluster = ProcessCluster.start(layout);
+        cluster = ProcessCluster.withEmbeddedServers(layout);
     }
 
     void startNode() {

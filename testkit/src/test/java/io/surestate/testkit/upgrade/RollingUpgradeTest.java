@@ -56,7 +56,7 @@ class RollingUpgradeTest {
 
     private void replaceUnderLoad(Release release) throws Exception {
         String released = release.classPath();
-        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(500);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(200);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
                 Api api = Api.of(layout)) {
             cluster.useClassPath(AGENT, released);
@@ -68,12 +68,12 @@ class RollingUpgradeTest {
 
             SubmitLoad load = new SubmitLoad(layout, 1);
             try (load) {
-                awaitMore(load);
+                load.awaitMore(100);
                 int leader = leader(api);
                 for (int step = 1; step <= 3; step++) {
                     assertRaiseRefused(api);
                     upgradeServer(cluster, (leader + step) % 3);
-                    awaitMore(load);
+                    load.awaitMore(100);
                     if (release.hasLevel(FeatureLevels.TENANTS)) {
                         changeTenantsAndReservations(layout, "t" + step);
                     }
@@ -87,7 +87,10 @@ class RollingUpgradeTest {
                         changeClassesAndMembers(layout, "c" + step);
                     }
                     if (release.hasLevel(FeatureLevels.BULK_CHANGES)) {
-                        changeManyJobsAndQueueSettings(layout, "b" + step);
+                        changeManyJobsAndQueueSettings(layout, "b" + step, release);
+                    }
+                    if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
+                        changeDomainWaitsAndCordons(layout, "d" + step);
                     }
                     Digests.awaitEqual(layout);
                 }
@@ -95,7 +98,7 @@ class RollingUpgradeTest {
                 cluster.useOwnClassPath(AGENT);
                 cluster.restartAgent(AGENT);
                 assertThat(raise(api)).isEqualTo(FeatureLevels.NEWEST);
-                awaitMore(load);
+                load.awaitMore(100);
             }
             Files.createFile(end);
             awaitPhase(api, "service", JobPhase.JOB_PHASE_SUCCEEDED);
@@ -165,12 +168,23 @@ class RollingUpgradeTest {
         assertExitCodes(layout, name, codes);
     }
 
-    private static void changeManyJobsAndQueueSettings(ClusterLayout layout, String name) {
+    private static void changeManyJobsAndQueueSettings(ClusterLayout layout, String name, Release release) {
         Map<String, Integer> codes = new LinkedHashMap<>();
         codes.put("job run --name NAME --array 1-5 --hold -- true", 0);
         codes.put("slurm scancel NAME_1 NAME_2 NAME_4", 0);
         codes.put("cluster queue --strict-slurm true", 0);
-        codes.put("cluster queue --slurm-edition 1", 1);
+        codes.put("cluster queue --slurm-edition 1", release.hasLevel(FeatureLevels.SLURM_EDITIONS) ? 0 : 1);
+        codes.put("delete queuesettings cluster", 0);
+        assertExitCodes(layout, name, codes);
+    }
+
+    private static void changeDomainWaitsAndCordons(ClusterLayout layout, String name) {
+        Map<String, Integer> codes = new LinkedHashMap<>();
+        codes.put("cluster queue --domain-wait 5m", 0);
+        codes.put("job run --name NAME --no-requeue --domain-wait 1m --hold -- true", 0);
+        codes.put("node cordon n1 --reason NAME", 0);
+        codes.put("node uncordon n1", 0);
+        codes.put("job cancel NAME", 0);
         codes.put("delete queuesettings cluster", 0);
         assertExitCodes(layout, name, codes);
     }
@@ -234,10 +248,5 @@ class RollingUpgradeTest {
         await().atMost(SOON)
                 .ignoreExceptions()
                 .until(() -> api.job(job).getJob().getStatus().getPhase() == phase);
-    }
-
-    private static void awaitMore(SubmitLoad load) {
-        int before = load.acknowledged().size();
-        await().atMost(SOON).until(() -> load.acknowledged().size() >= before + 100);
     }
 }
