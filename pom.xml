@@ -575,16 +575,9 @@
         <testkit.forks>4</testkit.forks>
       </properties>
     </profile>
-    <!-- .ci/lint runs Error Prone outside the build. This profile writes the class paths for it, and compiles nothing. -->
+    <!-- .ci/lint runs Error Prone outside the build. This profile writes the class paths for it. -->
     <profile>
       <id>lint</id>
-      <properties>
-        <maven.main.skip>true</maven.main.skip>
-        <maven.test.skip>true</maven.test.skip>
-        <maven.resources.skip>true</maven.resources.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <enforcer.skip>true</enforcer.skip>
-      </properties>
       <modules>
         <module>.ci/lint.d</module>
       </modules>
