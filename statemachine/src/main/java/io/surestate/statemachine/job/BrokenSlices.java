@@ -78,7 +78,7 @@ public final class BrokenSlices {
     private static List<Slice> broken(ClusterState state, JobEntry entry, TaskGroup group) {
         NavigableMap<Integer, String> nodes = ElasticMembership.nodes(entry, group);
         boolean severalDomains = spansDomains(state, group, nodes);
-        long margin = nodes.size() - GroupSize.min(group);
+        long margin = (long) nodes.size() - GroupSize.min(group);
         List<Slice> broken = new ArrayList<>();
         for (int slice : ShrinkOrder.of(state, group, nodes)) {
             if (tasks(entry, group, slice).anyMatch(task -> task.getState() == TaskState.TASK_STATE_PENDING)) {
