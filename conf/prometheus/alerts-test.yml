@@ -337,6 +337,8 @@ tests:
     input_series:
       - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="attestation",name="tdx"}', values: '1000000+0x30'}
       - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="evidence",name="n1"}', values: '2000000+0x30'}
+      - {series: 'surestate_collateral_expiry_timestamp_seconds{instance="s2",kind="evidence",name="n1"}', values: '2000000+0x30'}
+      - {series: 'surestate_collateral_expiry_timestamp_seconds{instance="s2",kind="evidence",name="n2"}', values: '1000000+0x30'}
       - {series: 'surestate_login_tls_reload_failed{instance="s1",name="l1"}', values: '1+0x30'}
     alert_rule_test:
       - eval_time: 25m
@@ -348,6 +350,10 @@ tests:
           - exp_labels: {severity: warning, kind: attestation, name: tdx}
             exp_annotations:
               summary: The attestation collateral of tdx expires within 14 days
+              runbook_url: docs/operate/runbook.md#surestatecollateralexpiring
+          - exp_labels: {severity: warning, kind: evidence, name: n2}
+            exp_annotations:
+              summary: The evidence collateral of n2 expires within 14 days
               runbook_url: docs/operate/runbook.md#surestatecollateralexpiring
       - eval_time: 25m
         alertname: SurestateCertificateUnusable

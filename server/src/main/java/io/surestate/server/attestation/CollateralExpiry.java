@@ -21,7 +21,7 @@ import java.util.function.BinaryOperator;
  */
 public record CollateralExpiry(String item, Instant expires) {
     /** Intel's collateral lasts 30 days, so a notice as long as that of certificates would never end. */
-    private static final Duration NOTICE = Duration.ofDays(14);
+    public static final Duration NOTICE = Duration.ofDays(14);
 
     private static final Comparator<CollateralExpiry> ORDER = Comparator.comparing(CollateralExpiry::expires);
 

@@ -93,7 +93,13 @@ public enum Metric {
     CREDENTIAL_EXPIRY(
             Type.GAUGE,
             "credential_expiry_timestamp_seconds",
-            "Time at which a token, the certificate of a client or login host, the authority of a peer region or another service, or collateral for attestation expires; at most 100 of a kind",
+            "Time at which a token, the certificate of a client or login host, or the authority of a peer region or another service expires; at most 100 of a kind. Collateral appears here too, except from 31 to 14 days before it expires",
+            "kind",
+            "name"),
+    COLLATERAL_EXPIRY(
+            Type.GAUGE,
+            "collateral_expiry_timestamp_seconds",
+            "Time at which the first part of the collateral of a policy (kind attestation) or of a node (kind evidence) expires; at most 100 nodes",
             "kind",
             "name"),
     AUTHORITIES(Type.GAUGE, "tls_authorities", "Trusted certificate authorities"),

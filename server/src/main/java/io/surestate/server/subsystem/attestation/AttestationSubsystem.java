@@ -8,6 +8,7 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,7 @@ public final class AttestationSubsystem implements Subsystem {
                                 .in(server.controllers().views().newest().state())
                                 .values(),
                         controller.collateralExpiries(),
+                        Instant.ofEpochMilli(server.controllers().clock().wallMillis()),
                         samples));
     }
 

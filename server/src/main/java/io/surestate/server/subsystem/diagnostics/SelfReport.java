@@ -9,7 +9,9 @@ import io.surestate.server.metrics.Metric;
 import io.surestate.server.metrics.Samples;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,11 +39,12 @@ record SelfReport(String serverId, Meters meters, Supplier<String> log, Supplier
                 .forEach((server, differs) -> report.addAllMismatchedServers(differs > 0 ? server : List.of()));
         now.series(Metric.LOGIN_TLS_RELOAD_FAILED)
                 .forEach((host, failed) -> report.addAllLoginsWithFailedReload(failed > 0 ? host : List.of()));
-        now.series(Metric.CREDENTIAL_EXPIRY)
-                .forEach((labels, seconds) -> report.addCredentialsBuilder()
-                        .setKind(labels.get(0))
-                        .setName(labels.get(1))
-                        .setExpiresMillis(Math.round(seconds * MILLIS_PER_SECOND)));
+        Map<List<String>, Double> expiries = new LinkedHashMap<>(now.series(Metric.CREDENTIAL_EXPIRY));
+        expiries.putAll(now.series(Metric.COLLATERAL_EXPIRY));
+        expiries.forEach((labels, seconds) -> report.addCredentialsBuilder()
+                .setKind(labels.get(0))
+                .setName(labels.get(1))
+                .setExpiresMillis(Math.round(seconds * MILLIS_PER_SECOND)));
         if (withFiles) {
             report.addFiles(file("log.txt", log.get()))
                     .addFiles(file("threads.txt", threads()))

@@ -162,8 +162,8 @@ class AttestationTest {
     void theExpiryOfANodesCollateralIsReportedWhileItIsConnected() {
         Agent agent = attested("a");
         Samples samples = new Samples();
-        CollateralMetrics.sample(List.of(), controller.collateralExpiries(), samples);
-        assertThat(samples.value(Metric.CREDENTIAL_EXPIRY, "evidence", "a")).isEqualTo(7);
+        CollateralMetrics.sample(List.of(), controller.collateralExpiries(), Instant.EPOCH, samples);
+        assertThat(samples.value(Metric.COLLATERAL_EXPIRY, "evidence", "a")).isEqualTo(7);
 
         hub.closed(agent);
         pass(1);
