@@ -13,6 +13,21 @@ final class TcbLevels {
     private static final int COMPONENTS = 16;
     private static final int PCE_SVN = 17;
 
+    /** These are offsets in the report of a trust domain, which begins with the minor and the major version of its module. */
+    private static final int MODULE_MINOR = 0;
+
+    private static final int MODULE_MAJOR = 1;
+    private static final int MODULE_SIGNER = 64;
+    private static final int MODULE_ATTRIBUTES = 112;
+
+    /** These are offsets in the report of an enclave. */
+    private static final int MISC_SELECT = 16;
+
+    private static final int ATTRIBUTES = 48;
+    private static final int SIGNER = 128;
+    private static final int PRODUCT = 256;
+    private static final int VERSION = 258;
+
     private TcbLevels() {}
 
     /**
@@ -21,7 +36,7 @@ final class TcbLevels {
      */
     static String ofPlatform(JsonNode info, Der pckTcb, Optional<Bytes> teeTcb) {
         // A module with a major version is judged by its own identity, and not by the first two components.
-        int first = teeTcb.filter(tcb -> tcb.u8(1) > 0).isPresent() ? 2 : 0;
+        int first = teeTcb.filter(tcb -> tcb.u8(MODULE_MAJOR) > 0).isPresent() ? 2 : 0;
         return status(
                 "platform",
                 info,
@@ -39,46 +54,47 @@ final class TcbLevels {
                                                         .path("svn")))));
     }
 
-    /** Empty for a module of major version 0, whose level is part of the platform's. */
+    /** Refuses a module that Intel has not signed, and returns its status. That is empty for major version 0, whose level is part of the platform's. */
     static Optional<String> ofModule(JsonNode info, Bytes trustDomain) {
-        int major = trustDomain.u8(1);
+        int major = trustDomain.u8(MODULE_MAJOR);
         JsonNode identity = major == 0 ? info.path("tdxModule") : MissingNode.getInstance();
         for (JsonNode candidate : info.path("tdxModuleIdentities")) {
             if (major > 0
                     && candidate
                             .path("id")
                             .asText()
-                            .equalsIgnoreCase("TDX_" + trustDomain.at(1, 1).hex())) {
+                            .equalsIgnoreCase(
+                                    "TDX_" + trustDomain.at(MODULE_MAJOR, 1).hex())) {
                 identity = candidate;
             }
         }
         Refusal.unless(
                 trustDomain
-                                .at(64, 48)
+                                .at(MODULE_SIGNER, 48)
                                 .hex()
                                 .equalsIgnoreCase(identity.path("mrsigner").asText())
-                        && matches(trustDomain.at(112, 8), identity, "attributes"),
+                        && matches(trustDomain.at(MODULE_ATTRIBUTES, 8), identity, "attributes"),
                 "TDX module",
                 "unknown",
                 "one that the TCB info lists");
         return major == 0
                 ? Optional.empty()
-                : Optional.of(
-                        status("TDX module", identity, level -> reaches(trustDomain.u8(0), level.path("isvsvn"))));
+                : Optional.of(status(
+                        "TDX module", identity, level -> reaches(trustDomain.u8(MODULE_MINOR), level.path("isvsvn"))));
     }
 
     static String ofQuotingEnclave(JsonNode identity, Bytes report) {
         Refusal.unless(
-                report.at(128, 32)
+                report.at(SIGNER, 32)
                                 .hex()
                                 .equalsIgnoreCase(identity.path("mrsigner").asText())
-                        && report.u16(256) == identity.path("isvprodid").asInt(-1)
-                        && matches(report.at(16, 4).reversed(), identity, "miscselect")
-                        && matches(report.at(48, 16), identity, "attributes"),
+                        && report.u16(PRODUCT) == identity.path("isvprodid").asInt(-1)
+                        && matches(report.at(MISC_SELECT, 4).reversed(), identity, "miscselect")
+                        && matches(report.at(ATTRIBUTES, 16), identity, "attributes"),
                 "quoting enclave",
                 "unknown",
                 "the one that the QE identity describes");
-        return status("quoting enclave", identity, level -> reaches(report.u16(258), level.path("isvsvn")));
+        return status("quoting enclave", identity, level -> reaches(report.u16(VERSION), level.path("isvsvn")));
     }
 
     private static String status(String name, JsonNode owner, Predicate<JsonNode> reached) {
