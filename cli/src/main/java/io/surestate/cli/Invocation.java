@@ -51,7 +51,7 @@ public record Invocation(
                 new SecureRandom(),
                 caller);
         // Scripts ask for the version often; that needs no command line library.
-        boolean version = args.length == 1 && args[0].equals("version");
+        boolean version = args.length == 1 && List.of("version", "--version").contains(args[0]);
         int code = version ? new Version(context).call() : new Ssctl(context).run(args);
         context.out().flush();
         standard.failure()
