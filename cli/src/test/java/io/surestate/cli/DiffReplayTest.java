@@ -156,6 +156,7 @@ class DiffReplayTest {
         // The one core was busy for six of the ten periods since the first job.
         assertThat(CommandRun.of(leader, "diff", "--replay", "30d").out())
                 .containsPattern("(59.9|60.0|60.1)% /")
+                .containsPattern("the period is from 20[-0-9T:]+Z to 20[-0-9T:]+Z")
                 .contains("an external scheduler");
     }
 

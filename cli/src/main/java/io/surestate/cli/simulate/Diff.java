@@ -112,8 +112,8 @@ public final class Diff extends ClusterCommand {
                     .ifPresent(part -> caveats.add("the change of " + part + " is not replayed")));
             try (ProgressLine progress =
                     ProgressLine.on(context, Rehearsal.steps(recording, present, proposed), "jobs")) {
-                report =
-                        new RehearsalReport(Rehearsal.of(recording, present, proposed, progress::step), caveats, diffs);
+                report = new RehearsalReport(
+                        recording, Rehearsal.of(recording, present, proposed, progress::step), caveats, diffs);
             }
         } catch (ClusterRefusal refused) {
             throw CliException.refused(ErrorCodes.shortName(refused.code()) + ": " + refused.getMessage());

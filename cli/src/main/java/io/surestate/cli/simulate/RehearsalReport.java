@@ -6,9 +6,12 @@ import io.surestate.api.v1.ResourceDiff;
 import io.surestate.command.output.Table;
 import io.surestate.manifest.dialect.ManifestWriter;
 import io.surestate.sim.site.Comparison;
+import io.surestate.sim.site.Recording;
 import io.surestate.sim.site.Rehearsal;
 import io.surestate.sim.site.ReplayedJob;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Prints what a change would have done to the jobs of a period. */
-record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceDiff> diffs) {
+record RehearsalReport(Recording recording, Rehearsal rehearsal, List<String> caveats, List<ResourceDiff> diffs) {
 
     private static final int JOBS_SHOWN_MAX = 10;
 
@@ -49,6 +52,7 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
             notes.add("the figures are the means of " + rehearsal.runs()
                     + " runs; a mean wait that changes by less than its NOISE may do so by chance");
         }
+        notes.add("the period is from " + second(recording.fromMillis()) + " to " + second(recording.toMillis()));
         notes.addAll(caveats);
         ReplayText.problems(rehearsal.notRunToday().stream())
                 .forEach(problem -> notes.add("also under the present rules, " + problem));
@@ -59,6 +63,10 @@ record RehearsalReport(Rehearsal rehearsal, List<String> caveats, List<ResourceD
                 + list("Refused", rehearsal.refused())
                 + list("Preempted", rehearsal.preempted())
                 + list("Timed out", rehearsal.timedOut());
+    }
+
+    private static Instant second(long millis) {
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
     }
 
     private static String loss(Rehearsal.Effect effect) {
