@@ -8,6 +8,7 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.exec.RemoteCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,11 +28,8 @@ import picocli.CommandLine.Parameters;
         })
 public final class JobExec extends ClusterCommand {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "JOB[/GROUP/INDEX]",
-            description = "Job name, uid or number, optionally with a task. Default: the first running task.")
-    private String job = "";
+    @Mixin
+    private final TaskArgument target = new TaskArgument();
 
     @Parameters(
             index = "1..*",
@@ -50,16 +48,13 @@ public final class JobExec extends ClusterCommand {
             description = "Allocate a terminal; this merges standard output and standard error.")
     private boolean terminal;
 
-    @Option(names = "--node", paramLabel = "NODE", description = "Use the first running task on this node.")
-    private String node = "";
-
     public JobExec(CliContext context, Connection connection) {
         super(context, connection);
     }
 
     @Override
     protected int execute(Session session) {
-        ExecStart task = RemoteCommand.task(session.tenant(), job, node);
+        ExecStart task = target.in(session);
         return new RemoteCommand(context, session).run(task, command, input, terminal);
     }
 }

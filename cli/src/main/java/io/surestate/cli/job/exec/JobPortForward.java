@@ -7,13 +7,13 @@ import io.surestate.command.CliException;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.command.exec.RemoteCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,11 +33,8 @@ public final class JobPortForward extends ClusterCommand {
     private static final Pattern PORTS = Pattern.compile("(?:([0-9]{0,5}):)?([0-9]{1,5})");
     private static final int PORT_MAX = 65_535;
 
-    @Parameters(
-            index = "0",
-            paramLabel = "JOB[/GROUP/INDEX]",
-            description = "Job name, uid or number, optionally with a task. Default: the first running task.")
-    private String job = "";
+    @Mixin
+    private final TaskArgument target = new TaskArgument();
 
     @Parameters(
             index = "1..*",
@@ -51,9 +48,6 @@ public final class JobPortForward extends ClusterCommand {
             paramLabel = "ADDRESS",
             description = "Local address to listen on. Whoever can connect to it reaches the task. Default: 127.0.0.1.")
     private String address = "127.0.0.1";
-
-    @Option(names = "--node", paramLabel = "NODE", description = "Use the first running task on this node.")
-    private String node = "";
 
     private record Ports(int local, int remote) {
         static Ports parse(String text) {
@@ -76,9 +70,7 @@ public final class JobPortForward extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         List<Ports> wanted = ports.stream().map(Ports::parse).toList();
-        ExecStart task = RemoteCommand.task(session.tenant(), job, node).toBuilder()
-                .setInput(true)
-                .build();
+        ExecStart task = target.in(session).toBuilder().setInput(true).build();
         // An empty connection shows at once whether the task runs and is the caller's.
         session.exec(task.toBuilder().setPort(wanted.get(0).remote()).build()).close();
         CompletableFuture<RuntimeException> failure = new CompletableFuture<>();

@@ -44,19 +44,8 @@ public final class JobRun extends ClusterCommand {
     @Option(names = "--follow", description = "Stream output until the job ends; exit 0 only if it succeeded.")
     private boolean follow;
 
-    @Option(
-            names = "--allow-future",
-            description =
-                    "Accept the job even if no registered hardware can run it; it stays pending until such hardware registers.")
-    private boolean allowFuture;
-
-    @Option(
-            names = "--dry-run",
-            description = "Check the job, print it and explain when it would start, without submitting it.")
-    private boolean dryRun;
-
-    @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
-    private boolean wait;
+    @Mixin
+    private final SubmitOptions submit = new SubmitOptions();
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -76,7 +65,7 @@ public final class JobRun extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        if (follow || wait) {
+        if (follow || submit.waits()) {
             context.caller().attach();
         }
         Submitter submitter = Submitter.of(context, "ssctl");
@@ -94,11 +83,12 @@ public final class JobRun extends ClusterCommand {
                     .setImageWorkingDir(true);
         }
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
-                .setValidateOnly(dryRun)
+                .setValidateOnly(submit.dryRun())
                 .build();
-        Job job = upload.addTo(new Submission(request.build(), !options.hasMemory()), session, dryRun, submitter)
-                .send(session, header, allowFuture, submitter);
-        if (dryRun) {
+        Job job = upload.addTo(
+                        new Submission(request.build(), !options.hasMemory()), session, submit.dryRun(), submitter)
+                .send(session, header, submit.allowFuture(), submitter);
+        if (submit.dryRun()) {
             return Submission.printDryRun(context, session, List.of(job), options.format());
         }
         if (!follow) {
@@ -108,6 +98,6 @@ public final class JobRun extends ClusterCommand {
         if (follow) {
             new OutputFollower(context, session).follow(TaskSelector.all(job.getUid()));
         }
-        return follow || wait ? new JobWaiter(context, session).await(job.getUid()) : ExitCode.DONE;
+        return follow || submit.waits() ? new JobWaiter(context, session).await(job.getUid()) : ExitCode.DONE;
     }
 }

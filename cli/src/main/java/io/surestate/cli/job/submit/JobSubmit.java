@@ -58,19 +58,8 @@ public final class JobSubmit extends ClusterCommand {
     @Option(names = "--validate-only", description = "Check everything, change nothing.")
     private boolean validateOnly;
 
-    @Option(
-            names = "--allow-future",
-            description =
-                    "Accept the job even if no registered hardware can run it; it stays pending until such hardware registers.")
-    private boolean allowFuture;
-
-    @Option(
-            names = "--dry-run",
-            description = "Check the job, print it and explain when it would start, without submitting it.")
-    private boolean dryRun;
-
-    @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
-    private boolean wait;
+    @Mixin
+    private final SubmitOptions submit = new SubmitOptions();
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -99,21 +88,21 @@ public final class JobSubmit extends ClusterCommand {
             throw CliException.usage(
                     "FILE: " + (file.isEmpty() ? "missing" : "two") + " (expected: one job file or script)");
         }
-        if (wait) {
+        if (submit.waits()) {
             context.caller().attach();
         }
         Submitter submitter = Submitter.of(context, "ssctl");
         List<Submission> requested = new JobFiles(context, session, submitter, options, kubernetes, arguments)
                 .read(file.isEmpty() ? script : file);
         List<Job> jobs = requested.size() == 1
-                ? List.of(send(requested.get(0), validateOnly || dryRun, session, submitter))
+                ? List.of(send(requested.get(0), validateOnly || submit.dryRun(), session, submitter))
                 : sendAll(requested, session, submitter);
-        if (dryRun) {
+        if (submit.dryRun()) {
             return Submission.printDryRun(context, session, jobs, options.format());
         }
         Submission.print(
                 context, jobs, options.format(), validateOnly ? " is valid; nothing was changed" : " submitted");
-        if (!wait || validateOnly) {
+        if (!submit.waits() || validateOnly) {
             return ExitCode.DONE;
         }
         context.out().flush();
@@ -134,7 +123,7 @@ public final class JobSubmit extends ClusterCommand {
             }
         }
         List<Job> checked = sendEach(requested, true, session, submitter);
-        return validateOnly || dryRun ? checked : sendEach(requested, false, session, submitter);
+        return validateOnly || submit.dryRun() ? checked : sendEach(requested, false, session, submitter);
     }
 
     private List<Job> sendEach(List<Submission> requested, boolean checkOnly, Session session, Submitter submitter) {
@@ -157,6 +146,7 @@ public final class JobSubmit extends ClusterCommand {
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(checkOnly)
                 .build();
-        return upload.addTo(requested, session, checkOnly, submitter).send(session, header, allowFuture, submitter);
+        return upload.addTo(requested, session, checkOnly, submitter)
+                .send(session, header, submit.allowFuture(), submitter);
     }
 }
