@@ -25,7 +25,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Runs one command for a client, and gets all that belongs to the client from the client. Thread-safe. */
+/**
+ * Runs one command for a client, and gets all that belongs to the client from the client. Thread-safe.
+ *
+ * <p>A command begins as a short one: the client keeps its output until the end, and what it reads is charged to its {@link Slot}, which
+ * is its share of this process. Beyond that share it is <em>abandoned</em>, and the client starts it over in another process. A command
+ * that runs for as long as a job <em>attaches</em> instead: its output is streamed, and it is no longer charged.
+ */
 final class RemoteCaller implements Caller {
     private final ClientRequest request;
     private final ClientStreams streams;
@@ -108,15 +114,15 @@ final class RemoteCaller implements Caller {
         return streams.ask(type, request.step() ? RawText.encode(question) : question.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Later, a command reads only its token again, and keeps just the last. */
+    /** A command that can no longer start over reads only its token again, and keeps just the last, so that is not charged. */
     private byte[] counted(byte[] bytes) {
         if (state.canStartOver()) {
-            take(bytes.length);
+            charge(bytes.length);
         }
         return bytes;
     }
 
-    private void take(int bytes) {
+    private void charge(int bytes) {
         if (!state.isAttachable() && !slot.take(bytes)) {
             throw state.abandon(beyondThisProcess());
         }
@@ -190,7 +196,7 @@ final class RemoteCaller implements Caller {
         return slot.client(servers, random, credentials, (method, bytes) -> {
             // A command that changes many jobs drops each reply before it gets the next.
             if (state.canStartOver() || method.startsWith("List")) {
-                take(bytes);
+                charge(bytes);
                 replyBytes.addAndGet(state.isAttachable() ? 0 : bytes);
             }
         });

@@ -84,14 +84,10 @@ final class TaskOutput {
                     throw e;
                 }
                 if (e.category() != ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {
-                    boolean absent = e.code() == ErrorCode.ERROR_CODE_NOT_FOUND
-                            || e.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE;
-                    if (!absent
-                            || wanted.choice().attempt() != 0
-                            || wanted.attempt() == wanted.task().getAttempt()) {
-                        throw e;
+                    if (isAbsent(e) && isEarlierAttemptNotAskedFor()) {
+                        return false;
                     }
-                    return false;
+                    throw e;
                 }
                 if (over) {
                     note("the rest of attempt " + wanted.attempt() + " cannot be read: "
@@ -106,6 +102,16 @@ final class TaskOutput {
             }
             context.pause().sleep(REOPEN);
         }
+    }
+
+    private static boolean isAbsent(SurestateException refusal) {
+        return refusal.code() == ErrorCode.ERROR_CODE_NOT_FOUND || refusal.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE;
+    }
+
+    /** Following passes through such attempts on its way to the latest, and may skip one that has left no output. */
+    private boolean isEarlierAttemptNotAskedFor() {
+        return wanted.choice().attempt() == 0
+                && wanted.attempt() != wanted.task().getAttempt();
     }
 
     /**

@@ -25,12 +25,16 @@ public final class UserFiles implements FileAccess {
 
     private final FileHelpers helpers;
     private final String ids;
-    private final boolean orAgent;
+    private final boolean retriesAsAgent;
 
-    UserFiles(FileHelpers helpers, String ids, boolean orAgent) {
+    /**
+     * @param ids name the account whose rights apply, or are empty for the agent's own
+     * @param retriesAsAgent says that a call which that account is denied is repeated with the agent's rights
+     */
+    UserFiles(FileHelpers helpers, String ids, boolean retriesAsAgent) {
         this.helpers = helpers;
         this.ids = ids;
-        this.orAgent = orAgent;
+        this.retriesAsAgent = retriesAsAgent;
     }
 
     @Override
@@ -109,7 +113,7 @@ public final class UserFiles implements FileAccess {
         try {
             return helpers.call(ids, operation, path, words).resultFor(path);
         } catch (AccessDeniedException denied) {
-            if (!orAgent) {
+            if (!retriesAsAgent) {
                 throw denied;
             }
             return helpers.call("", operation, path, words).resultFor(path);
