@@ -28,6 +28,11 @@ public record SlurmLine(HardwareSource source, int number, Map<String, String> v
     private static final Pattern PAIR = Pattern.compile(
             "\\G\\s*([A-Za-z][\\w.]*)\\s*[-*+/]?=\\s*(\"[^\"]*+\"(?:,(?:\"[^\"]*+\"|[^\\s\"]++))*+|(?!\")\\S*)\\s*");
 
+    /** Text from a web page has no-break spaces and the like. This matches those that separate words, and none within a value. */
+    private static final Pattern UNUSUAL_SEPARATOR =
+            Pattern.compile("(?<![^\\s=])_++|(?<!_)_++(?=[\\s\\\\]|$|[A-Za-z][\\w.]*+[-*+/]?=)"
+                    .replace("_", "[\\p{Zs}\\u200b\\ufeff&&[^ ]]"));
+
     private static final Pattern LOOKS_LIKE_PAIR = Pattern.compile("[A-Za-z][\\w.]*[-*+/]?=.*");
 
     SlurmLine(HardwareSource source, int number, Map<String, String> values) {
@@ -41,7 +46,10 @@ public record SlurmLine(HardwareSource source, int number, Map<String, String> v
         int first = 0;
         for (SourceLine line : SourceLine.of(source)) {
             first = joined.length() == 0 ? line.number() : first;
-            String text = COMMENT.split(line.text(), 2)[0].stripTrailing();
+            String text = UNUSUAL_SEPARATOR
+                    .matcher(COMMENT.split(line.text(), 2)[0])
+                    .replaceAll(" ")
+                    .stripTrailing();
             if (text.endsWith("\\")) {
                 joined.append(text, 0, text.length() - 1).append(text.endsWith(",\\") ? "" : " ");
                 continue;

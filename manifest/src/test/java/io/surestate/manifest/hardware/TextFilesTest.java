@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TextFilesTest {
     private static final String NVIDIA = """
@@ -192,6 +193,15 @@ class TextFilesTest {
 
         assertThat(text).isNotEqualTo(SLURM);
         assertThat(Read.problem(HardwareFormat.SLURM, text)).startsWith("file:").contains(problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\u00a0", "\u202f", "\u3000", " \u00a0", "\u00a0 ", "\u200b "})
+    void unusualSpacesSeparateTheWordsOfSlurm(String space) {
+        String pasted = SLURM.replace(" ", space).replace("\n", space + "\n" + space);
+
+        assertThat(Read.all(HardwareFormat.SLURM, pasted).nodes())
+                .isEqualTo(Read.all(HardwareFormat.SLURM, SLURM).nodes());
     }
 
     @ParameterizedTest
