@@ -51,11 +51,10 @@ public final class FileSystemStage implements TaskStage {
     public Preparation prepare(DesiredTask task) {
         String id = task.getAllocation().getId();
         paths.computeIfAbsent(id, first -> shares.pathsOf(task));
-        List<Path> needed = nodeHasShares ? shares.neededToStart(task) : List.of();
-        if (needed.isEmpty()) {
+        if (!nodeHasShares) {
             return Preparation.READY;
         }
-        var found = probes.computeIfAbsent(id, first -> probe(needed));
+        var found = probes.computeIfAbsent(id, first -> probe(shares.neededToStart(task)));
         if (!found.isDone()) {
             return new Preparation.Waiting("its file systems");
         }
@@ -67,6 +66,9 @@ public final class FileSystemStage implements TaskStage {
     }
 
     private CompletableFuture<Map<Path, CompletableFuture<Void>>> probe(List<Path> named) {
+        if (named.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
         return CompletableFuture.supplyAsync(() -> shares.probe(named, MountTable.read()), lookups)
                 .exceptionally(unknown -> Map.of());
     }

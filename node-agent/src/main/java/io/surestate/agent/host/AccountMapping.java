@@ -28,7 +28,7 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
      * @throws TaskDeniedException saying what to configure
      */
     public Account resolve(String principal, String tenant, String requested) throws IOException {
-        String mapped = byPrincipal.getOrDefault(principal, byTenant.getOrDefault(tenant, ""));
+        String mapped = mapped(principal, tenant, "");
         if (!unprivilegedAgent.isEmpty() && !mapped.equals(unprivilegedAgent)) {
             throw denied(
                     "principal",
@@ -51,6 +51,10 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
         return account;
     }
 
+    private String mapped(String principal, String tenant, String otherwise) {
+        return byPrincipal.getOrDefault(principal, byTenant.getOrDefault(tenant, otherwise));
+    }
+
     private static Account sameName(String principal) throws IOException {
         // Some directories ignore case, which would give several principals one account.
         Optional<Account> account =
@@ -71,9 +75,7 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
     /** Returns whether several principals or tenants have the task's account, so that file modes do not keep them apart. It never blocks. */
     public boolean isShared(DesiredTask task) {
         String principal = task.getPrincipal();
-        String account = task.getLogin()
-                ? principal
-                : byPrincipal.getOrDefault(principal, byTenant.getOrDefault(task.getTenant(), principal));
+        String account = task.getLogin() ? principal : mapped(principal, task.getTenant(), principal);
         return !principal.isEmpty()
                 && Collections.frequency(byPrincipal.values(), account)
                                 + Collections.frequency(byTenant.values(), account)
