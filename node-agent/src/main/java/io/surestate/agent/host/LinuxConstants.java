@@ -58,6 +58,7 @@ public final class LinuxConstants {
             SECCOMP_FILTER_FLAG_SPEC_ALLOW 4
             SECCOMP_SET_MODE_FILTER 1
             SIGKILL 9
+            SIG_SETMASK 2
             SIGXFSZ 25
             S_IFCHR 020000
             TIOCGPTN 0x80045430
@@ -77,6 +78,7 @@ public final class LinuxConstants {
             open_tree 428 428
             pivot_root 155 41
             prctl 157 167
+            rt_sigprocmask 14 135
             prlimit64 302 261
             seccomp 317 277
             setgroups 116 159

@@ -442,6 +442,13 @@ class ProcessDriverTest extends TaskDriverContract {
     }
 
     @Test
+    void aTaskBlocksNoSignalAlthoughTheThreadsOfTheAgentDo() {
+        driver().start(Tasks.command(1, List.of("grep", "SigBlk", "/proc/self/status")));
+        awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
+        assertThat(real.output("a-1", "stdout")).matches("SigBlk:\t0+\n");
+    }
+
+    @Test
     void oddWordsReachTheProgramAsTheyAre() {
         driver().start(Tasks.command(1, List.of("printf", "%s|", "it's", "$HOME `x`", "a\nb", "", "-n", "\\", "*")));
         awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);

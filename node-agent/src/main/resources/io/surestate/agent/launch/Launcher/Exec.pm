@@ -5,8 +5,8 @@ use warnings;
 use Exporter qw(import);
 use Fcntl qw(O_RDONLY);
 use Launcher::Common qw(attempt fail note refuse);
-use Linux qw(BPF_CGROUP_DEVICE BPF_F_ALLOW_MULTI BPF_PROG_ATTACH BPF_PROG_LOAD BPF_PROG_TYPE_CGROUP_DEVICE);
-use Syscalls qw(call parent_of);
+use Linux qw(BPF_CGROUP_DEVICE BPF_F_ALLOW_MULTI BPF_PROG_ATTACH BPF_PROG_LOAD BPF_PROG_TYPE_CGROUP_DEVICE SIG_SETMASK);
+use Syscalls qw(call parent_of try_call);
 
 our @EXPORT_OK = qw(attach_device_filter become);
 
@@ -145,7 +145,8 @@ sub become {
         unshift @words, @before, $^X, '-e', $RESTORE_VARIABLES, '--';
     }
     %ENV = %variables;
-    $SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT PIPE TERM CHLD);
+    $SIG{$_} = 'DEFAULT' for grep { ($SIG{$_} // '') eq 'IGNORE' } keys %SIG;
+    try_call(rt_sigprocmask => SIG_SETMASK, pack('Q', 0), 0, 8);
     no warnings 'exec';
     exec { $words[0] } @words;
     return fail("$words[0]: $!", $!{ENOENT} ? NOT_FOUND : NOT_RUNNABLE);
