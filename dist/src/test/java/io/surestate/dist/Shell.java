@@ -68,9 +68,9 @@ final class Shell {
         try {
             Path output = Files.createTempFile("surestate-shell", ".txt");
             output.toFile().deleteOnExit();
-            // A build in the background of a shell ignores Ctrl-C, and so would all that it starts.
+            // A build under nohup or in the background ignores signals, and so would all that it starts.
             ProcessBuilder builder = new ProcessBuilder(
-                            List.of("env", "--default-signal=INT", "bash", "-c", "exec " + command))
+                            List.of("env", "--default-signal", "bash", "-c", "exec " + command))
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile());

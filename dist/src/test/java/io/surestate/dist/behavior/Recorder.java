@@ -55,6 +55,8 @@ final class Recorder {
             Files.delete(old);
         }
         List<String> command = new ArrayList<>(List.of(
+                "env",
+                "--default-signal",
                 CASES.resolve("record").toString(),
                 results.toString(),
                 installation,

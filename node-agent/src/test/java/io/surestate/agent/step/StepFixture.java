@@ -40,8 +40,12 @@ abstract class StepFixture {
     }
 
     Process start(Map<String, String> variables, String input, String... command) throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(task.toFile()).redirectErrorStream(true);
+        // The build may ignore or block the signals that the tests send.
+        ProcessBuilder builder = new ProcessBuilder(
+                        Stream.concat(Stream.of("env", "--default-signal"), Stream.of(command))
+                                .toList())
+                .directory(task.toFile())
+                .redirectErrorStream(true);
         builder.environment()
                 .putAll(Map.of(
                         "SURESTATE_HOSTFILE",

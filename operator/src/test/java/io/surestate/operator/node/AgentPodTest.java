@@ -185,6 +185,8 @@ class AgentPodTest {
         }
         command.add("--");
         command.addAll(words(container.get("command")));
+        // The build may ignore or block the signals that the tests send.
+        command.addAll(0, List.of("env", "--default-signal"));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile());

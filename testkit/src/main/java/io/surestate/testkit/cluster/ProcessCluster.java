@@ -370,7 +370,7 @@ public final class ProcessCluster implements AutoCloseable {
                         ? ClassArchives.withoutArchive(classPaths.get(name), mainClass)
                         : ClassArchives.arguments(mainClass));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = DefaultSignals.process(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()));
         builder.environment().putAll(environments.getOrDefault(name, Map.of()));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.DefaultSignals;
 import io.surestate.testkit.example.Repository;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -60,7 +61,7 @@ public final class RealSlurm implements AutoCloseable {
         Files.writeString(
                 directory.resolve("slurm.conf"), DAEMONS + (conf.contains("NodeName=") ? "" : FOUR_NODES) + conf);
         Files.writeString(directory.resolve("rules"), rules);
-        process = new ProcessBuilder(
+        process = DefaultSignals.process(
                         Repository.file("testkit/src/test/workflows/real-slurm").toString(), directory.toString())
                 .redirectErrorStream(true)
                 .start();

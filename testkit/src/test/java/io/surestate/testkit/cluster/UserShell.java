@@ -78,7 +78,7 @@ public final class UserShell {
     /** Runs a command with this directory first in PATH. */
     public Result run(Path programs, String command) throws IOException, InterruptedException {
         Path output = Files.createTempFile(layout.directory(), "shell", ".out");
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+        ProcessBuilder builder = DefaultSignals.process("sh", "-c", command)
                 .directory(layout.directory().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.DefaultSignals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ record SchedulerCopy(Process process, Path logFile) implements AutoCloseable {
             throws IOException {
         Path log = Files.createTempFile(layout.directory(), "scheduler", ".log");
         ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+                DefaultSignals.process(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("SSCTL_"));
         builder.environment().put("SSCTL_SERVER", servers(layout));
         builder.environment().putAll(variables);

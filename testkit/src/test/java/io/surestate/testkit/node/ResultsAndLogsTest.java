@@ -8,6 +8,7 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.FetchFilesRequest;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.cli.SsctlMain;
+import io.surestate.testkit.cluster.DefaultSignals;
 import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.SharedCluster;
@@ -57,7 +58,7 @@ class ResultsAndLogsTest {
     }
 
     private Process follow(String job) throws IOException {
-        return new ProcessBuilder(
+        return DefaultSignals.process(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",

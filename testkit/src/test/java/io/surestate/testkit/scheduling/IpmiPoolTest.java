@@ -11,6 +11,7 @@ import io.surestate.server.ServerAssembly;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.DefaultSignals;
 import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.NodeProcesses;
 import java.io.IOException;
@@ -139,7 +140,7 @@ class IpmiPoolTest {
                 mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02
                 mc_enable 0x20
                 """);
-        return new ProcessBuilder(
+        return DefaultSignals.process(
                         SIMULATOR.toString(),
                         "-n",
                         "-c",
