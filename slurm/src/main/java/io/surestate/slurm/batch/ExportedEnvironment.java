@@ -60,6 +60,7 @@ public final class ExportedEnvironment {
             withFunctions(submitter.environment()).forEach((name, value) -> {
                 String stored = storedName(name);
                 if (LOCAL.matcher(name).matches()
+                        || name.equals(StepVariable.ENCODED_NAME)
                         || OF_SLURM_JOB.matcher(name).matches()
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
