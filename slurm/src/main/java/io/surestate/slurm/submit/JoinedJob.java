@@ -75,16 +75,19 @@ public final class JoinedJob {
 
     /** Other accounts of the node can read arguments, and srun finds the values among its variables. */
     static List<String> withoutExportedValues(List<String> arguments, SlurmOptions options) {
-        String given = options.get(JobOption.EXPORT).orElse("");
         String names = ExportedEnvironment.items(options).stream()
                 .map(item -> item.split("=", 2)[0])
                 .collect(Collectors.joining(","));
         List<String> words = new ArrayList<>(arguments);
         for (int at = 0; at < words.size() - options.operands().size(); at++) {
-            if (words.get(at).equals("--export=" + given)) {
-                words.set(at, "--export=" + names);
-            } else if (words.get(at).equals("--export") && words.get(at + 1).equals(given)) {
-                words.set(at + 1, names);
+            String[] parts = words.get(at).split("=", 2);
+            // The option may be abbreviated or repeated, and only the last one counts.
+            if (options.has(JobOption.EXPORT) && parts[0].startsWith("--exp") && "--export".startsWith(parts[0])) {
+                if (parts.length == 2) {
+                    words.set(at, parts[0] + "=" + names);
+                } else if (at + 1 < words.size() - options.operands().size()) {
+                    words.set(at + 1, names);
+                }
             }
         }
         return words;

@@ -12,6 +12,8 @@ class JoinedJobTest {
     @CsvSource(delimiter = '|', textBlock = """
             --export=ALL,A=1,B env          | --export=ALL,A,B env
             --export A=1 tool --export A=1  | --export A tool --export A=1
+            --export=A=1 --export B=2 env   | --export=B --export B env
+            --expo=A=1 env                  | --expo=A env
             -n2 env A=1                     | -n2 env A=1
             """)
     void exportedValuesAreNoArgumentsOnTheNode(String given, String passed) {
