@@ -1,13 +1,11 @@
 package io.surestate.slurm.step;
 
-import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.OwnerProtocol;
 import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
-import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.client.ExecCall;
 import io.surestate.client.SurestateException;
@@ -15,8 +13,10 @@ import io.surestate.command.CliContext;
 import io.surestate.command.SrunProcess;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.exec.ExecResult;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +38,7 @@ record FirstNodeSlots(
     @Override
     public Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException {
         context.caller().attach();
+        Instant since = context.time().instant();
         StepDemand delegated = new StepDemand(
                 false,
                 demand.leastNumber(),
@@ -61,14 +62,17 @@ record FirstNodeSlots(
                 .take(new StepDemand(true, demand.leastNumber(), List.of(same)), seconds)
                 .map(own -> new StepGrant(
                         own.number(), nodes, own.unfinished(), granted.get().locks()));
-        return awaitLocks(granted.get().locks(), seconds) ? numbered : Optional.empty();
+        return awaitLocks(granted.get().locks(), since, seconds) ? numbered : Optional.empty();
     }
 
     /** The first node's agent cannot see what an srun up to 0.6.0 has locked on this node, so the step waits for that here. */
-    private boolean awaitLocks(List<SlotRange> locks, Optional<Integer> seconds) throws IOException {
+    private boolean awaitLocks(List<SlotRange> locks, Instant since, Optional<Integer> seconds) throws IOException {
         for (int polls = 0; !srun.lockSlots(locks); polls++) {
-            if (POLL_INTERVAL.multipliedBy(polls).toSeconds() >= seconds.orElse(Integer.MAX_VALUE)) {
+            if (Duration.between(since, context.time().instant()).toSeconds() >= seconds.orElse(Integer.MAX_VALUE)) {
                 return false;
+            }
+            if (polls == SILENT_POLLS) {
+                context.err().println(StepProtocol.SLOT_WAIT_MESSAGE);
             }
             context.pause().sleep(POLL_INTERVAL);
         }
@@ -96,14 +100,10 @@ record FirstNodeSlots(
     /** A call that breaks counts as a wait, since it may be repeated. */
     private static String ask(Session session, ExecStart start) {
         try (ExecCall call = session.exec(start)) {
-            ByteString output = ByteString.EMPTY;
-            ExecResponse response = call.next();
-            while (!response.hasEnd()) {
-                output = output.concat(response.getOutput());
-                response = call.next();
-            }
-            int code = response.getEnd().getExitCode();
-            return code == 0 || code == UNKNOWN_MODE ? output.toStringUtf8().strip() : OwnerProtocol.QUEUED;
+            ExecResult result = ExecResult.await(call);
+            return result.exitCode() == 0 || result.exitCode() == UNKNOWN_MODE
+                    ? result.output().toStringUtf8().strip()
+                    : OwnerProtocol.QUEUED;
         } catch (SurestateException broken) {
             if (!broken.detail().getRetryable()) {
                 throw broken;

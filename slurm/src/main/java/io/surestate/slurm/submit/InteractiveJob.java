@@ -2,7 +2,6 @@ package io.surestate.slurm.submit;
 
 import io.surestate.api.JobNumbers;
 import io.surestate.api.StepProtocol;
-import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Job;
 import io.surestate.client.ExecCall;
@@ -11,6 +10,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.exec.ExecResult;
 import io.surestate.command.exec.RemoteCommand;
 import io.surestate.slurm.job.SlurmState;
 import java.time.Duration;
@@ -62,12 +62,9 @@ public final class InteractiveJob {
                 ? List.of("sh", "-c", code == 0 ? "kill -USR1 1" : "kill -USR2 1")
                 : List.of(StepProtocol.INTERACTIVE_PROGRAM, "end", Integer.toString(code));
         try (ExecCall call = session.exec(task.toBuilder().addAllCommand(end).build())) {
-            ExecResponse answer = call.next();
-            while (!answer.hasEnd()) {
-                answer = call.next();
-            }
+            int endCode = ExecResult.await(call).exitCode();
             // The end of the job may kill this command too.
-            if (answer.getEnd().getExitCode() != 0 && answer.getEnd().getExitCode() <= StepProtocol.SIGNAL_BASE) {
+            if (endCode != 0 && endCode <= StepProtocol.SIGNAL_BASE) {
                 submission.cancel(job, "its command ended");
             }
         } catch (SurestateException ended) {

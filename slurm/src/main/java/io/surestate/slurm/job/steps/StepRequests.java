@@ -1,7 +1,6 @@
 package io.surestate.slurm.job.steps;
 
 import io.surestate.api.StepProtocol;
-import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -11,6 +10,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.exec.ExecResult;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.batch.ClusterQueries;
@@ -143,11 +143,7 @@ public final class StepRequests {
 
     private static int exitCode(Session session, ExecStart start) {
         try (ExecCall call = session.exec(start)) {
-            ExecResponse answer = call.next();
-            while (!answer.hasEnd()) {
-                answer = call.next();
-            }
-            return answer.getEnd().getExitCode();
+            return ExecResult.await(call).exitCode();
         }
     }
 }
