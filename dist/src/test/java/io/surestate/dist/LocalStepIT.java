@@ -303,6 +303,20 @@ class LocalStepIT {
     }
 
     @Test
+    @Tag("slurm")
+    void aStepAnnouncesItsWaitOnceAndFailsWhenItsJobEnds() throws IOException {
+        assertThat(run("""
+                srun -c2 sh -c 'touch held; until test -e go; do sleep 0.02; done' >/dev/null 2>&1 & await test -e held
+                { srun true 2>said; echo $? >code; } >/dev/null & await test -s said
+                """).exit()).isZero();
+        Files.delete(directory.resolve(".surestate-batch/hostfile"));
+        owner.close();
+
+        assertThat(run("await test -s code; touch go; cat said code").output().lines())
+                .containsExactly(StepProtocol.SLOT_WAIT_MESSAGE, "srun: error: the job has ended", "1");
+    }
+
+    @Test
     void aBurstOfStepsNeverSharesAGpu() throws IOException {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n8\n3\n\n");
 

@@ -89,7 +89,10 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
             }
             return hosts;
         } catch (IOException unreadable) {
-            throw CliException.refused("srun: the job's files cannot be read: " + unreadable.getMessage());
+            throw CliException.refused(
+                    caller.status(state.resolve(StepProtocol.HOST_FILE)).isEmpty()
+                            ? "the job has ended"
+                            : "srun: the job's files cannot be read: " + unreadable.getMessage());
         }
     }
 
