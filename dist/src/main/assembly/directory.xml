@@ -24,6 +24,14 @@
       <directory>src/main/slurm</directory>
       <outputDirectory>slurm</outputDirectory>
     </fileSet>
+    <!-- The README's commands begin with ./ssctl. -->
+    <fileSet>
+      <directory>src/main</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>ssctl</include>
+      </includes>
+    </fileSet>
     <fileSet>
       <directory>../conf</directory>
       <outputDirectory>conf</outputDirectory>
