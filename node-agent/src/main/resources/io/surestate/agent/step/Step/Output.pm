@@ -52,16 +52,10 @@ sub show_to_agent {
     my ($self, $stream, $added) = @_;
     my $watch = $ENV{ +WATCH_VARIABLE } // return $self->mark_printed;
     my ($copy, $text) = ($watch . STEP_OUTPUT_SUFFIX, ($stream->{unfinished} // '') . $added);
-    my $whole = 1 + max(rindex($text, "\n"), rindex $text, "\r");
-    $stream->{unfinished} = substr $text, max($whole, length($text) - UNFINISHED_BYTES_MAX);
+    $stream->{unfinished} = substr($text, -1 * UNFINISHED_BYTES_MAX) =~ s/\A.*[\n\r]//sr;
     rename $copy, $copy . OLDER_COPY_SUFFIX if ((-s $copy) || 0) > COPY_BYTES_MAX;
     append_file($copy, length $stream->{unfinished} ? "$text\n" : $text) or $self->mark_printed;
     return;
-}
-
-sub max {
-    my ($one, $other) = @_;
-    return $one > $other ? $one : $other;
 }
 
 sub mark_printed {
@@ -105,11 +99,6 @@ sub report_unwritten {
     my ($self, $name) = @_;
     warn "srun: error: $ENV{SURESTATE_NODE}: cannot write the output file $name: $!\n" if !$self->{unwritten}{$name}++;
     return;
-}
-
-sub has_lost_output {
-    my ($self) = @_;
-    return !!$self->{unwritten};
 }
 
 # Writes whole lines, so that ranks do not garble each other's. With $all, or for srun --unbuffered, it also writes the rest.
@@ -167,7 +156,7 @@ sub copy_stream {
     return $read;
 }
 
-# Copies as much as each pipe can hold. It does not wait for the end, because a daemon of a rank may write for ever.
+# Copies as much as each pipe can hold, because a daemon of a rank may write for ever. Returns whether all output could be written.
 sub finish {
     my ($self) = @_;
     $self->copy(0);
@@ -179,7 +168,7 @@ sub finish {
     $self->print_message;
     # NFS may report a full quota only now.
     close $_->[0] or $self->report_unwritten($_->[1]) for @{ delete $self->{files} // [] };
-    return;
+    return !$self->{unwritten};
 }
 
 1;

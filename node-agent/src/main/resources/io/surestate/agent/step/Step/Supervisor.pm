@@ -337,10 +337,10 @@ sub finish {
         kill KILL => $self->{pump};
         $self->{input}->mark_closed;
     }
-    $self->{output}->finish;
+    my $has_all_output = $self->{output}->finish;
     unlink $self->{directory}->path(INPUT_FILE);
     $self->{open_mpi}->finish(sub { $self->is_ending_early }) if $self->{open_mpi};
-    $self->{exit_code} ||= 1 if $self->{output}->has_lost_output;
+    $self->{exit_code} ||= 1 if !$has_all_output;
     $self->{exit_code} ||= 1 if $self->{container} && !$self->{container}->leave;
     kill_descendants() if $self->{kill_at};
     truncate $self->{directory}->path(PIDS_FILE), 0;
