@@ -9,16 +9,17 @@ my ($TICKET_MAX, $RETRY_SECONDS, $SILENT_RETRIES, $SERVICE_ATTEMPTS, $QUEUED) = 
 # Only so many sruns of a job are planned at one time, each under a start lock.
 my $START_LOCKS = 4;
 
-my @arguments = @ARGV;
-my ($home, $work) = (__FILE__ =~ s{/lib/[^/]*\z}{}r, $ENV{SURESTATE_HOSTFILE} =~ s{/[^/]+/[^/]+\z}{}r);
-my ($host_file, $start_path) = map { "$work/.surestate-batch/$_" } 'hostfile', 'start-' . $$ % $START_LOCKS;
+my ($work, @arguments) = ($ENV{SURESTATE_HOSTFILE} =~ s{/[^/]+/[^/]+\z}{}r, @ARGV);
+my ($host_file, $start_path, $copy) = map { "$work/.surestate-batch/$_" } 'hostfile', 'start-' . $$ % $START_LOCKS, 'ssctl-srun.pl';
+my $home = $ENV{SURESTATE_HOME} = __FILE__ eq $copy ? $ENV{SURESTATE_HOME} : __FILE__ =~ s{/lib/[^/]*\z}{}r;
 my ($ticket, $life, $owner, $start_lock, $slot_file);
 my %inherited = map { $_ => $SIG{$_} // 'DEFAULT' } qw(PIPE QUIT TTIN XFSZ);
 
-# The client ignores these signals, which the next program must not inherit.
-sub restore_signals {
+# The client ignores some signals, which the next program must not inherit.
+sub become {
+    my (@command) = @_;
     @SIG{ keys %inherited } = values %inherited;
-    return;
+    exec { $command[0] } @command or die "srun: $command[0]: $!\n";
 }
 
 # The whole path may be too long for an address.
@@ -45,19 +46,19 @@ sub stays_as_it_is {
     return $name =~ /\ASURESTATE_\w+\z/ || length "$name$ENV{$name}" > 131_000;
 }
 
-# Replaces this process by a shell or by flock(1), which need a fraction of its memory, and which then start this script again.
+# Replaces this process by a shell or by flock(1), which need a fraction of its memory, and which then start the job's copy of this script.
 # The shell waits for the agent's word. If the agent restarts instead, all sruns wake at once, and so wait for a start lock.
 sub wait_outside {
     my ($for_slots) = @_;
-    my @again = ($^X, '-tXC0', __FILE__, @arguments);
+    rename "$copy.$$", $copy if !-e $copy && system('/bin/cp', __FILE__, "$copy.$$") == 0;
+    my @again = ($^X, '-tXC0', -e $copy ? $copy : __FILE__, @arguments);
     # A shell would drop some variables, and obey others.
     my $count = 0;
     %ENV = map { stays_as_it_is($_) ? ($_ => $ENV{$_}) : ('SAVED_' . $count++ => "$_=$ENV{$_}") } keys %ENV;
     @ENV{qw(PATH SRUN_RESUMES)} = ('/usr/bin:/bin', join ' ', $ticket, fcntl(STDIN, $F_DUPFD, 3), keep_across_exec());
     open STDIN, '<&', $owner if $for_slots;
-    restore_signals();
     my $read = 'while read -r line; do [ "$line" ] || exec "$@"; echo "$line" >&2; done; exec flock -F "$0" "$@"';
-    exec(($for_slots ? ('sh', '-c', $read) : qw(flock -F)), $start_path, @again) or die "srun: cannot wait: $!\n";
+    return become($for_slots ? ('sh', '-c', $read) : qw(flock -F), $start_path, @again);
 }
 
 sub adopt {
@@ -100,18 +101,28 @@ sub take_ticket {
     die "srun: $work/.surestate-sruns: $!\n";
 }
 
+# An agent up to 0.6.0 owns no steps, and touches its own srun when it starts. After a downgrade, that srun takes over.
+sub follow_downgrade {
+    my $older = $work =~ s{(?:/[^/]+){3}\z}{/lib/slurm/srun}r;
+    return if !-f $older || (stat _)[10] < (stat "$work/.surestate-owner")[9];
+    unlink "$work/.surestate-owner";
+    return become($older, @arguments);
+}
+
 # Returns the agent's answer, also if it restarts meanwhile. What follows the answer "queued" is for the shell to read.
 sub ask_owner {
     my ($request) = @_;
     # A step that starts over takes its locks anew.
     undef $slot_file;
-    for (my $retries = 1; -e $host_file && -S "$work/.surestate-owner"; $retries++) {
+    for (my $retries = 1; -e $host_file; $retries++) {
         my $answer = '';
         send $owner, "$ticket $request\n", $MSG_NOSIGNAL if $owner ||= connect_in($work, '.surestate-owner');
         1 while $owner && $answer !~ /\n\z/ && sysread $owner, $answer, length $answer ? 65536 : length $QUEUED, length $answer;
         wait_outside('for slots') if $answer eq $QUEUED;
         return $answer if chomp $answer;
         undef $owner;
+        follow_downgrade();
+        last if !-S "$work/.surestate-owner";
         warn "srun: waiting for the agent of this node\n" if $retries == $SILENT_RETRIES;
         select undef, undef, undef, $RETRY_SECONDS;
     }
@@ -141,12 +152,21 @@ sub become_jvm {
     undef $slot_file;
     keep_across_exec();
     $ENV{SURESTATE_SRUN_TICKET} = $ticket // '';
-    exec '/bin/sh', "$home/bin/ssctl", qw(slurm srun), @arguments or die "srun: $home/bin/ssctl: $!\n";
+    return become('/bin/sh', "$home/bin/ssctl", qw(slurm srun), @arguments);
 }
 
-if (defined $ENV{SRUN_RESUMES}) {
+if (__FILE__ eq $copy) {
+    # The installation may have been replaced during the wait, also by one without this script, or have moved.
+    become($^X, '-tXC0', "$home/lib/ssctl-srun.pl", @arguments) if -e "$home/lib/ssctl-srun.pl";
+    resume();
+    sleep 1 until ask_owner('probe') =~ /\Arefused/ || grep { -x } "$home/bin/ssctl", $ENV{SSCTL};
+    -x "$home/bin/ssctl" ? become_jvm() : become($ENV{SSCTL}, qw(slurm srun), @arguments);
+} elsif (defined $ENV{SRUN_RESUMES}) {
     resume();
 } else {
+    # The launcher has saved exported Bash functions in Base64. If it runs again, it saves only what the environment then has.
+    my @lines = map { chr(32 + length() * 3 / 4) . tr{A-Za-z0-9+/}{ -_}r } delete($ENV{SURESTATE_CALLER_FUNCTIONS}) =~ m{[\w+/]+}g;
+    %ENV = (%ENV, join('', map { unpack 'u', $_ } @lines) =~ /([^=\0]+)=([^\0]*)/g) if @lines;
     # See the Java class LockedSlots.
     become_jvm() if !-S "$work/.surestate-owner";
     take_ticket();
@@ -154,7 +174,6 @@ if (defined $ENV{SRUN_RESUMES}) {
     $owner = connect_in($work, '.surestate-owner');
     wait_outside() if open $start_lock, '>>', $start_path and !flock $start_lock, $LOCK_AT_ONCE;
 }
-$ENV{SURESTATE_HOME} = $home;
 opendir my $libraries, "$home/lib";
 @ARGV = ("$home/bin/ssctl", "$home/lib/" . (sort grep { /\Asurestate-cli-.*[.]jar\z/ } readdir $libraries)[-1], qw(step slurm srun), @arguments);
 require "$home/lib/ssctl-step.pl";

@@ -5,12 +5,6 @@ my ($O_PATH, $WNOHANG, $KILLED) = (010000000, 1, 137);
 my (undef, undef, undef, undef, @command_line) = @ARGV;
 my $child;
 
-sub become {
-    my (@command) = @_;
-    restore_signals();
-    exec { $command[0] } @command or die "srun: $command[0]: $!\n";
-}
-
 sub spawn {
     my (@command) = @_;
     $SIG{CHLD} = sub { local ($!, $?) = (0, 0); queue_frame('C', chr($? & 127 ? $KILLED : $? >> 8)) if $child && waitpid($child, $WNOHANG) > 0 };

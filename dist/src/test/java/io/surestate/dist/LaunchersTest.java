@@ -3,10 +3,12 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -218,6 +220,24 @@ class LaunchersTest {
         assertThat(shell.run("bash -c 'module() { echo loaded; }; export -f module; sh bin/ssctl slurm sbatch'", 60)
                         .output())
                 .contains("BASH_FUNC_module", "echo loaded");
+    }
+
+    /** A job without an owner of steps makes the thin client start the launcher again. */
+    @Test
+    void exportedFunctionsSurviveASecondPassThroughTheLauncher() throws IOException {
+        Files.copy(Shell.source().resolve("dist/src/main/lib/ssctl-srun.pl"), home.resolve("lib/ssctl-srun.pl"));
+        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_FUNCTIONS\" | base64 -d\n");
+        String functions = "BASH_FUNC_a%%=() { x=1; " + "echo ~?>; ".repeat(20) + "\n}\0";
+        Shell shell = new Shell(
+                home,
+                Map.of(
+                        "SURESTATE_JAVA", home + "/bin/java",
+                        "SURESTATE_HOSTFILE", home + "/.surestate-batch/hostfile",
+                        "SURESTATE_CALLER_FUNCTIONS",
+                                Base64.getMimeEncoder().encodeToString(functions.getBytes(StandardCharsets.UTF_8))));
+
+        assertThat(shell.run("perl -tXC0 \"$PWD/lib/ssctl-srun.pl\" true", 60).output())
+                .contains(functions);
     }
 
     /** The client's stand-in prints the place, and then what the launcher has prepared. */

@@ -51,7 +51,8 @@ public final class OlderRuntimes {
     private boolean isUnused(String name) {
         if (StepModules.PROGRAMS.contains(name)
                 || name.matches("slurm|step(-.*)?|surestate-park|(?!launcher\\.).*\\.pl")) {
-            return !used.containsValue(UNVERSIONED);
+            // Any task may have lived through a downgrade, after which its sruns are those of that agent.
+            return used.isEmpty();
         }
         return name.startsWith(RuntimePath.PREFIX) && !used.containsValue(name);
     }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,11 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
     private String ticket;
     private Optional<FileChannel> lock = Optional.empty();
     private Optional<FileChannel> slots = Optional.empty();
+
+    /** Says that the agent has been replaced by one up to 0.6.0, which owns no steps. */
+    static final class OwnerGoneException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
 
     JvmSrun(CliContext context, JobAllocation job) {
         context.caller().requireOwnProcess();
@@ -55,10 +61,25 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
                 }
                 answers.lines().takeWhile(message -> !message.isEmpty()).forEach(context.err()::println);
             } catch (IOException | UncheckedIOException agentRestarts) {
+                if (hasOlderAgent()) {
+                    throw new OwnerGoneException();
+                }
                 context.pause().sleep(RETRY_INTERVAL);
             }
         }
-        throw new IOException("the job has ended");
+        throw hasOlderAgent() ? new OwnerGoneException() : new IOException("the job has ended");
+    }
+
+    /** Such an agent touches its own srun when it starts, whereas a later one binds the socket anew. {@code ssctl-srun.pl} does the same test. */
+    private boolean hasOlderAgent() {
+        try {
+            FileTime touched = (FileTime)
+                    Files.getAttribute(work.resolve("../../../lib/slurm/srun").normalize(), "unix:ctime");
+            return touched.toMillis()
+                    > work.resolve(OwnerProtocol.SOCKET).toFile().lastModified();
+        } catch (IOException absent) {
+            return false;
+        }
     }
 
     /** A thin client that has become this JVM has the lock of its ticket already. */

@@ -87,8 +87,12 @@ public final class Step {
 
     private int startInThisProcess(JobComponents components, List<StepPart> parts) throws IOException {
         try (JvmSrun srun = new JvmSrun(context, job)) {
-            if (!LockedSlots.areUsedBy(job)) {
-                return start(parts, srun, ownedSlots(components, srun));
+            try {
+                if (!LockedSlots.areUsedBy(job)) {
+                    return start(parts, srun, ownedSlots(components, srun));
+                }
+            } catch (JvmSrun.OwnerGoneException downgraded) {
+                // The step has not started, and takes its slots as the sruns of that agent do.
             }
             try (LockedSlots slots = new LockedSlots(context, job)) {
                 return start(parts, srun, slots);

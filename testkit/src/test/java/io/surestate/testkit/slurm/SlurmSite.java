@@ -64,10 +64,19 @@ final class SlurmSite implements AutoCloseable {
 
     /** Replaces such an agent with one of this version, and waits until it has registered. */
     void upgradeAgent(String node) {
+        replaceAgent(node, () -> cluster.useOwnClassPath(node));
+    }
+
+    /** Replaces an agent with that of a release, and waits until it has registered. */
+    void downgradeAgent(String node, String classPath) {
+        replaceAgent(node, () -> cluster.useClassPath(node, classPath));
+    }
+
+    private void replaceAgent(String node, Runnable install) {
         try (Api api = Api.of(layout)) {
             String before = api.node(node).getNode().getStatus().getIncarnation();
             cluster.stopAgent(node);
-            cluster.useOwnClassPath(node);
+            install.run();
             cluster.restartAgent(node);
             await().atMost(Duration.ofMinutes(3))
                     .until(() -> !api.node(node)
