@@ -8,13 +8,14 @@ use strict;
 my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_RCVTIMEO, $SO_SNDTIMEO) = (1, 1, 1, 17, 20, 21);
 my ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF) = (4, 11, 32, 110, 4096);
 my ($REFUSED, $UNAVAILABLE, $OUTCOME_UNKNOWN) = (1, 3, 4);
-# The client waits this many seconds for a frame. A process that is only slow gets long, because a new JVM would be slower still
-# and add to the load.
+# The client waits this many seconds for a frame. A slow process gets long, because a new JVM would be slower still and add load.
 my $PATIENCE = 120;
 # A process that a signal has stopped gets these times: while the command can start over, and after that.
 my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
 # This is more than any short command reads.
 my $INPUT_BYTES_MAX = 2 << 20;
+# A step that has begun looks so many more times for another resident process.
+my $resumptions_left = 30;
 
 my ($launcher, $jar, $place, @arguments) = @ARGV;
 my $is_step = $place eq 'step';
@@ -22,14 +23,14 @@ my $is_step = $place eq 'step';
 # The launcher set this to keep Perl from loading the locale, which takes time and may not be installed.
 delete $ENV{PERL_SKIP_LOCALE_INIT} if $ENV{PERL_SKIP_LOCALE_INIT} eq 'ssctl';
 
-# This holds the input that short commands have read, which one that starts over gets again.
-my ($input, $input_ended) = ('');
+# These hold the input that a command gets again if it starts over or is resumed, and what a step has recorded for that.
+my ($input, $input_ended, %progress) = ('', 0);
 # This holds the exit code, once a signal has come.
 my $signalled;
-# These are the frames of signal handlers, which must not interrupt another.
+# These are the frames of signal handlers, which must not interrupt another. One that cannot be sent is kept for the next process.
 my @queued;
 # These belong to the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
-my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output);
+my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $trapped, $attached, $writes, $streamed, @output);
 
 sub contents {
     my ($path) = @_;
@@ -131,6 +132,7 @@ sub stream_input {
     alarm 0;
     return if !defined $length && ($error == $EINTR || $error == $EAGAIN);
     $input_wanted = 0;
+    $input_sent = length($input .= $data) if $is_step;
     $! = $error;
     return send_frame(defined $length ? ('I', $data) : ('F', failure()));
 }
@@ -148,11 +150,9 @@ sub collect_input {
 
 # Returns false if the input of a short command keeps it waiting.
 sub send_input {
-    if ($attached && !$input_ended) {
-        return $input_wanted = $streamed = 1;
-    }
-    my $error = collect_input(0.1);
-    return 0 if !$error && !$input_ended;
+    return $input_wanted = $streamed = 1 if $attached && !$input_ended && $input_sent == length $input;
+    my $error = $attached ? '' : collect_input(0.1);
+    return 0 if !$attached && !$error && !$input_ended;
     my $part = substr $input, $input_sent, 65536;
     $input_sent += length $part;
     send_frame($error ? ('F', $error) : ('I', $part));
@@ -170,6 +170,14 @@ sub write_output {
     return $error =~ /\A(?!$EPIPE )\d+ (.*)/s ? $1 : '';
 }
 
+# Records a value together with its effects: so much input is not needed again, and this output is printed. Returns the error, if any.
+sub keep_progress {
+    my ($key, $used_bytes, $value, $text, $errors) = @_;
+    $progress{$key} = $value;
+    $input_sent -= length substr $input, 0, $used_bytes, '';
+    return write_all(*STDOUT, $text) || write_all(*STDERR, $errors);
+}
+
 sub has_stalled {
     my ($silence) = @_;
     return $silence > $PATIENCE || $silence > ($writes || $streamed ? $PATIENCE_STOPPED_COMMITTED : $PATIENCE_STOPPED)
@@ -182,7 +190,7 @@ sub next_frame {
     my $silence = 0;
     until (length $received >= 5 && length $received >= 5 + unpack 'x N', $received) {
         send_frame('S', '') if $signalled && !$signal_sent++;
-        send_frame(@{ shift @queued }) while @queued;
+        shift @queued while $trapped && @queued && !send_frame(@{ $queued[0] });
         my $ready = '';
         vec($ready, $_, 1) = 1 for fileno $socket, $input_wanted ? 0 : ();
         my $count = select $ready, undef, undef, 1;
@@ -221,7 +229,7 @@ sub finish {
 # Does what a frame asks for. Returns nothing while the command goes on in this process, and otherwise why it does not.
 sub handle {
     my ($type, $payload) = @_;
-    my @words = $type =~ /\A[GKYZ]\z/ ? split /\0/, $payload, -1 : ();
+    my @words = $type =~ /\A[GKY]\z/ ? split /\0/, $payload, -1 : ();
     if ($type eq 'O' || $type eq 'E') {
         if (!$attached) {
             push @output, [$type, $payload];
@@ -242,9 +250,10 @@ sub handle {
     } elsif ($type eq 'I') {
         return 'input' if !send_input();
     } elsif ($type eq 'Y') {
+        $trapped = 1;
         $SIG{$_} = sub { queue_frame('Y', $_[0]) } for grep { $SIG{$_} ne 'IGNORE' } @words;
     } elsif ($type eq 'Z' && $is_step) {
-        serve_step(@words);
+        serve_step(\%progress, unpack '(N/a)*', $payload);
     } elsif ($type eq 'W') {
         $writes = 1;
         send_frame('A', '');
@@ -252,7 +261,7 @@ sub handle {
         $attached = 1;
         release_start_lock() if $is_step;
         $streamed = grep { $_->[0] eq 'O' } @output;
-        write_output();
+        %progress ? splice @output : write_output();
     } elsif ($type ne 'P') {
         return 'gone' if $type eq 'closed' && $is_step;
         return $type eq 'silent' ? $type : $type eq 'D' && $payload eq 'user' ? 'user' : 'own';
@@ -263,7 +272,7 @@ sub handle {
 # Exits with the command, unless it can start over. Returns 'busy', 'gone' before a greeting, 'silent', 'input' if it should be
 # sent again with all its input, or else where it should go: to the 'user' or to its 'own' JVM.
 sub relay {
-    ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output) = (@_, '', 0);
+    ($socket, $received, $input_sent, $input_wanted, $signal_sent, $trapped, $attached, $writes, $streamed, @output) = (@_, '', 0);
     my ($type, $payload) = ('P');
     ($type, $payload) = next_frame(0) while $type eq 'P';
     return {B => 'busy', silent => 'silent'}->{$type} // 'gone' if $type ne 'H';
@@ -282,10 +291,13 @@ sub relay {
         $outcome = handle($type, $payload);
     }
     exit $signalled if $signalled;
-    return $outcome if !$writes && !$streamed;
+    return !$writes && !$streamed || $is_step && $outcome eq 'gone' ? $outcome : give_up();
+}
+
+sub give_up {
     push @output, ['E', 'ssctl: the process that ran this command stopped; ' . ($is_step ? "the step is cancelled\n"
         : $writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n")];
-    return finish($writes ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
+    return finish($writes || %progress ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
 }
 
 # Runs the command on a connection that the argument opens. Returns as relay does, but never 'busy' or 'input'.
@@ -356,6 +368,7 @@ binmode $_ for *STDIN, *STDOUT, *STDERR;
 my $outcome = $< != $> || !-e '/proc/self/ns/net' ? 'own' : $is_step ? plan_step() : preloads_networking() ? 'own' : run_on(\&connect_to_service);
 if ($outcome ne 'own' && $place ne 'own') {
     require($launcher =~ s{/bin/[^/]*\z}{/lib/ssctl-resident.pl}r);
-    run_in_resident_process($launcher, $jar);
+    do { run_in_resident_process($launcher, $jar) } while %progress && $resumptions_left--;
 }
-$is_step ? become_jvm() : run_in_new_jvm();
+# A JVM would start such a step anew.
+%progress ? give_up() : $is_step ? become_jvm() : run_in_new_jvm();

@@ -3,13 +3,20 @@ use strict;
 
 my ($O_PATH, $WNOHANG, $KILLED) = (010000000, 1, 137);
 my (undef, undef, undef, undef, @command_line) = @ARGV;
-my $child;
+my ($child, $child_code, $progress);
 
+sub report_child {
+    local ($!, $?) = (0, 0);
+    $child_code = $? & 127 ? $KILLED : $? >> 8 if $child && waitpid($child, $WNOHANG) > 0;
+    return defined $child_code && queue_frame('C', chr $child_code);
+}
+
+# A step that is resumed keeps its child, and hears of its end again.
 sub spawn {
     my (@command) = @_;
-    $SIG{CHLD} = sub { local ($!, $?) = (0, 0); queue_frame('C', chr($? & 127 ? $KILLED : $? >> 8)) if $child && waitpid($child, $WNOHANG) > 0 };
-    ($child = fork // return) or become(@command);
-    $SIG{CHLD}->();
+    $SIG{CHLD} = \&report_child;
+    ($child ||= fork // return) or become(@command);
+    report_child();
     return '';
 }
 
@@ -21,10 +28,10 @@ sub contains {
 }
 
 sub store {
-    my ($path, @fields) = @_;
+    my ($path, $content) = @_;
     mkdir $path =~ s{/[^/]*\z}{}r, 0700;
     open my $file, '>', $path or return;
-    return print({$file} join "\0", @fields) && close $file ? '' : ();
+    return print({$file} $content) && close $file ? '' : ();
 }
 
 # Each returns its answer, or nothing with the error in $!.
@@ -36,12 +43,14 @@ my %OPERATIONS = (
     truncate => sub { !-f $_[0] || truncate($_[0], 0) ? '' : () },
     export   => sub { $ENV{ $_[0] } = $_[1] },
     store    => \&store,
+    keep     => \&keep_progress,
+    recall   => sub { $progress->{ $_[0] } // '' },
     spawn    => \&spawn,
     exec     => sub { release_start_lock(); write_output(); become(@_, join(',', keep_across_exec()), @command_line) },
 );
 
 sub serve_step {
-    my ($name, @words) = @_;
+    ($progress, my ($name, @words)) = @_;
     my $answer = $OPERATIONS{$name}->(@words);
     return send_frame(defined $answer ? ('A', $answer) : ('N', failure()));
 }

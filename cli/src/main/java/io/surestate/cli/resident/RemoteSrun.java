@@ -1,19 +1,22 @@
 package io.surestate.cli.resident;
 
-import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
 import io.surestate.api.step.SlotRange;
 import io.surestate.command.RawText;
 import io.surestate.command.SrunProcess;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Asks {@code ssctl-step.pl} for the operations of a step, each in one frame of words that are separated by NUL. Thread-safe. */
+/** Asks {@code ssctl-step.pl} for the operations of a step, each in one frame of words that follow their lengths. Thread-safe. */
 final class RemoteSrun implements SrunProcess.ThinClient {
     private final ClientStreams streams;
 
@@ -22,7 +25,21 @@ final class RemoteSrun implements SrunProcess.ThinClient {
     }
 
     private String ask(String... words) throws IOException {
-        return RawText.decode(ByteBuffer.wrap(streams.ask(Frames.STEP, RawText.encode(String.join("\0", words)))));
+        return ask(words[0], List.of(words).subList(1, words.length));
+    }
+
+    private String ask(String operation, List<String> words) throws IOException {
+        return RawText.decode(ByteBuffer.wrap(streams.ask(Frames.STEP, frame(operation, words))));
+    }
+
+    private static byte[] frame(String operation, List<String> words, byte[]... raw) {
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        Stream.concat(Stream.concat(Stream.of(operation), words.stream()).map(RawText::encode), Stream.of(raw))
+                .forEach(word -> {
+                    frame.writeBytes(Ints.toByteArray(word.length));
+                    frame.writeBytes(word);
+                });
+        return frame.toByteArray();
     }
 
     /** A client whose step is queued hangs up, and starts over when its turn has come. */
@@ -33,8 +50,7 @@ final class RemoteSrun implements SrunProcess.ThinClient {
 
     @Override
     public boolean lockSlots(List<SlotRange> ranges) throws IOException {
-        return !ask("lock", ranges.stream().map(SlotRange::text).collect(Collectors.joining("\0")))
-                .isEmpty();
+        return !ask("lock", ranges.stream().map(SlotRange::text).toList()).isEmpty();
     }
 
     @Override
@@ -61,7 +77,7 @@ final class RemoteSrun implements SrunProcess.ThinClient {
     public CompletableFuture<Integer> startChild(List<String> command, Map<String, String> variables)
             throws IOException {
         export(variables);
-        ask("spawn", String.join("\0", command));
+        ask("spawn", command);
         return streams.childExit();
     }
 
@@ -69,8 +85,30 @@ final class RemoteSrun implements SrunProcess.ThinClient {
     public void exec(Path planFile, byte[] plan, List<String> command, Map<String, String> variables)
             throws IOException {
         export(variables);
-        streams.ask(Frames.STEP, Bytes.concat(RawText.encode("store\0" + planFile + "\0"), plan));
-        streams.tell(Frames.STEP, RawText.encode("exec\0" + String.join("\0", command)));
+        streams.ask(Frames.STEP, frame("store", List.of(planFile.toString()), plan));
+        streams.tell(Frames.STEP, frame("exec", command));
+    }
+
+    @Override
+    public ByteString recall(String key) throws IOException {
+        return ByteString.copyFrom(streams.ask(Frames.STEP, frame("recall", List.of(key))));
+    }
+
+    @Override
+    public Optional<String> keep(String key, ByteString value, int usedInput, ByteString output, ByteString errors)
+            throws IOException {
+        byte[] answer = streams.ask(
+                Frames.STEP,
+                frame(
+                        "keep",
+                        List.of(key, Integer.toString(usedInput)),
+                        value.toByteArray(),
+                        output.toByteArray(),
+                        errors.toByteArray()));
+        // A failure is the number of the error, a space and its text.
+        return Optional.of(RawText.decode(ByteBuffer.wrap(answer)))
+                .filter(failure -> !failure.isEmpty())
+                .map(failure -> failure.substring(failure.indexOf(' ') + 1));
     }
 
     private void export(Map<String, String> variables) throws IOException {

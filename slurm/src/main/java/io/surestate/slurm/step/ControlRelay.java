@@ -5,6 +5,7 @@ import io.surestate.command.CliContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -18,17 +19,19 @@ final class ControlRelay implements AutoCloseable {
 
     private final CliContext context;
     private final Path file;
+    private final Path relayed;
     private final List<RemoteTasks> nodes;
     private volatile boolean closed;
 
-    private ControlRelay(CliContext context, Path file, List<RemoteTasks> nodes) {
+    private ControlRelay(CliContext context, StepJournal journal, List<RemoteTasks> nodes) {
         this.context = context;
-        this.file = file;
+        this.file = journal.file(StepProtocol.CONTROL_FILE);
+        this.relayed = journal.file(StepJournal.RELAYED_FILE);
         this.nodes = nodes;
     }
 
     static ControlRelay start(CliContext context, StepJournal journal, List<RemoteTasks> nodes) {
-        ControlRelay relay = new ControlRelay(context, journal.file(StepProtocol.CONTROL_FILE), nodes);
+        ControlRelay relay = new ControlRelay(context, journal, nodes);
         if (!nodes.isEmpty()) {
             context.threads().newThread(relay::follow).start();
         }
@@ -36,14 +39,14 @@ final class ControlRelay implements AutoCloseable {
     }
 
     private void follow() {
-        int offset = 0;
+        int offset = (int) relayed.toFile().length();
         while (!closed && !Thread.currentThread().isInterrupted()) {
             if (file.toFile().length() > offset) {
                 String text = read();
                 int end = Math.max(offset, text.lastIndexOf('\n') + 1);
                 text.substring(Math.min(offset, text.length()), Math.min(end, text.length()))
                         .lines()
-                        .forEach(this::repeat);
+                        .forEach(this::relay);
                 offset = end;
             }
             context.pause().sleep(POLL_INTERVAL);
@@ -55,6 +58,18 @@ final class ControlRelay implements AutoCloseable {
             return Files.readString(file);
         } catch (IOException ended) {
             return "";
+        }
+    }
+
+    /** A process that resumes the step goes on after the requests that are noted as relayed. */
+    private void relay(String request) {
+        repeat(request);
+        try {
+            if (!closed) {
+                Files.writeString(relayed, request + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            }
+        } catch (IOException endedOrFull) {
+            // At worst, the request is repeated.
         }
     }
 

@@ -46,6 +46,10 @@ public final class InputChunks {
         }
     }
 
+    static InputChunks of(CliContext context, InputStream in) {
+        return start(context, in, false);
+    }
+
     private static InputChunks start(CliContext context, InputStream in, boolean terminal) {
         InputChunks chunks = new InputChunks();
         chunks.complete.completeOnTimeout(false, terminal ? 0 : END_WAIT.toMillis(), TimeUnit.MILLISECONDS);

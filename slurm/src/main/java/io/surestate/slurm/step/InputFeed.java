@@ -3,13 +3,13 @@ package io.surestate.slurm.step;
 import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.client.ExecCall;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
+import io.surestate.command.exec.ExecResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -100,19 +101,16 @@ public final class InputFeed {
         try (ExecCall exec = session.exec(start)) {
             RemoteTasks.send(exec, chunk);
             exec.endInput();
-            ExecResponse response = exec.next();
-            while (!response.hasEnd()) {
-                response = exec.next();
-            }
-            return response.getEnd().getExitCode();
+            return ExecResult.await(exec).exitCode();
         }
     }
 
     /** Sends each chunk to all nodes at once, until the input ends or no task reads it any more. */
-    public static void sendAll(CliContext context, ByteString first, InputChunks rest, List<InputFeed> nodes) {
+    public static void sendAll(
+            CliContext context, long firstNumber, ByteString first, Supplier<ByteString> rest, List<InputFeed> nodes) {
         List<InputFeed> reading = new ArrayList<>(nodes);
         ByteString chunk = first;
-        for (long number = 0; ; number++) {
+        for (long number = firstNumber; ; number++) {
             List<CompletableFuture<Boolean>> taken = new ArrayList<>();
             for (InputFeed node : reading) {
                 taken.add(node.send(context, number, chunk));
@@ -125,7 +123,7 @@ public final class InputFeed {
             if (chunk.isEmpty() || reading.isEmpty()) {
                 return;
             }
-            chunk = rest.next();
+            chunk = rest.get();
         }
     }
 

@@ -93,6 +93,10 @@ final class PlannedStep {
         return grant.number();
     }
 
+    StepGrant grant() {
+        return grant;
+    }
+
     /** Names its directory on each node. */
     String id() {
         return id;
@@ -180,14 +184,21 @@ final class PlannedStep {
         }
     }
 
-    /** Returns the exchange of a step that serves MPI. The caller closes it. */
-    Optional<PmiExchange> openPmi() throws IOException {
+    /**
+     * Returns the exchange of a step that serves MPI. The caller closes it.
+     *
+     * @param earlier is the {@link PmiExchange#identity} of one that the nodes may already know
+     */
+    Optional<PmiExchange> openPmi(Optional<String> earlier) throws IOException {
         String mpi = options.get(JobOption.MPI).orElse("").toLowerCase(Locale.ROOT);
         if (hasOneTask() ? !mpi.equals("pmi2") : mpi.equals("none")) {
             return Optional.empty();
         }
         return Optional.of(new PmiExchange(
-                context, shares, hasOneTask() ? List.of() : new OpenMpiDetection(first().files()).fields(parts, mpi)));
+                context,
+                shares,
+                hasOneTask() ? List.of() : new OpenMpiDetection(first().files()).fields(parts, mpi),
+                earlier));
     }
 
     ByteString planOf(int node, boolean streamed, Optional<PmiExchange> pmi) {

@@ -5,6 +5,7 @@ import io.surestate.api.StepProtocol;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import java.io.IOException;
+import java.net.BindException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -43,18 +44,35 @@ final class PmiExchange implements AutoCloseable, PmiPort.Listener {
      * Prepares the exchange. A step of one node needs no port.
      *
      * @param openMpi the fields of {@link OpenMpiDetection}
+     * @param earlier is the {@link #identity} of an exchange that this one replaces
      */
-    PmiExchange(CliContext context, List<Slots.Share> shares, List<String> openMpi) throws IOException {
+    PmiExchange(CliContext context, List<Slots.Share> shares, List<String> openMpi, Optional<String> earlier)
+            throws IOException {
         this.openMpi = openMpi;
         this.context = context;
         this.shares = shares;
         this.mapping = mapping(shares);
-        byte[] random = new byte[SECRET_BYTES];
-        context.random().nextBytes(random);
         this.ranks = shares.stream().mapToInt(Slots.Share::tasks).sum();
-        this.port = shares.size() > 1
-                ? Optional.of(new PmiPort(shares.size(), HexFormat.of().formatHex(random)))
-                : Optional.empty();
+        this.port = shares.size() > 1 ? Optional.of(openPort(context, shares.size(), earlier)) : Optional.empty();
+    }
+
+    private static PmiPort openPort(CliContext context, int nodes, Optional<String> earlier) throws IOException {
+        try {
+            if (earlier.isPresent()) {
+                String[] words = earlier.get().split(" ", 2);
+                return new PmiPort(nodes, words[1], Integer.parseInt(words[0]));
+            }
+        } catch (BindException taken) {
+            // Only tasks that use MPI will miss the port, and they say so.
+        }
+        byte[] secret = new byte[SECRET_BYTES];
+        context.random().nextBytes(secret);
+        return new PmiPort(nodes, HexFormat.of().formatHex(secret), 0);
+    }
+
+    /** Returns the number and the secret of its port, if it has one. */
+    Optional<String> identity() {
+        return port.map(open -> open.number() + " " + open.secret());
     }
 
     void start() {

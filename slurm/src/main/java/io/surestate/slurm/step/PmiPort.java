@@ -57,14 +57,25 @@ final class PmiPort implements AutoCloseable {
 
     private volatile boolean closed;
 
-    PmiPort(int nodes, String secret) throws IOException {
+    /** @param number is 0 for any free port */
+    PmiPort(int nodes, String secret, int number) throws IOException {
         this.secret = secret;
         this.unsent = Stream.<Queue<ByteBuffer>>generate(ConcurrentLinkedQueue::new)
                 .limit(nodes)
                 .toList();
         this.selector = Selector.open();
-        this.server = ServerSocketChannel.open().bind(new InetSocketAddress(0), nodes + STRANGERS_MAX);
+        this.server = ServerSocketChannel.open();
         server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+        try {
+            server.bind(new InetSocketAddress(number), nodes + STRANGERS_MAX);
+        } catch (IOException taken) {
+            release();
+            throw taken;
+        }
+    }
+
+    String secret() {
+        return secret;
     }
 
     int number() {

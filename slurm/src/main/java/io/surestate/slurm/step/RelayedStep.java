@@ -19,7 +19,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 
@@ -89,7 +88,10 @@ final class RelayedStep {
         int code = ExitCode.REFUSED;
         ControlRelay control = ControlRelay.start(context, journal, List.of(task));
         try (control) {
-            code = task.run(plan, input);
+            code = task.run(
+                    plan,
+                    input,
+                    new RemoteOutput(context.out(), context.err(), job.hosts().size()));
         } catch (SurestateException refused) {
             context.err().println("srun: " + task.name() + ": " + refused.getMessage());
             task.stop();
@@ -101,7 +103,7 @@ final class RelayedStep {
             send(StepProtocol.RELAY_EXIT, UTF_8.encode(Integer.toString(code)));
         } catch (IOException srunGone) {
             // An srun that was killed has not recorded the end.
-            if (Files.exists(journal.file(StepProtocol.RUNNING_FILE))) {
+            if (journal.isRunning()) {
                 journal.keepDirectory();
                 journal.cancel();
                 journal.end(code);

@@ -25,16 +25,62 @@ final class RemoteOutput {
     private static final int CHUNK_BYTES_MAX = 64 << 10;
     private static final int LINE_BYTES_MAX = 64 << 10;
 
-    private final Lines output;
-    private final Lines errors;
+    private final Printer printer;
+    private final Lines output = new Lines();
+    private final Lines errors = new Lines();
     private final int chunkBytes;
     private long nextChunk;
 
+    interface Printer {
+        /**
+         * Throws {@link OutputClosedException} if a text cannot be printed.
+         *
+         * @param position lets another instance go on after these texts
+         */
+        void print(ByteString output, ByteString errors, ByteString position);
+    }
+
     /** @param nodes counts those of the job */
     RemoteOutput(PrintStream out, PrintStream err, int nodes) {
-        this.output = new Lines(out);
-        this.errors = new Lines(err);
+        this(
+                (output, errors, position) -> {
+                    write(out, output);
+                    write(err, errors);
+                },
+                ByteString.EMPTY,
+                nodes);
+    }
+
+    /** @param position is the last one that a printer has got, or empty at the start */
+    RemoteOutput(Printer printer, ByteString position, int nodes) {
+        this.printer = printer;
         this.chunkBytes = Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, JOB_BYTES / nodes));
+        if (!position.isEmpty()) {
+            ByteBuffer fields = position.asReadOnlyByteBuffer();
+            nextChunk = fields.getLong();
+            output.held = ByteString.copyFrom(fields, fields.getInt());
+            errors.held = ByteString.copyFrom(fields);
+        }
+    }
+
+    private ByteString position() {
+        ByteBuffer numbers = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(nextChunk)
+                .putInt(output.held.size());
+        return ByteString.copyFrom(numbers.flip()).concat(output.held).concat(errors.held);
+    }
+
+    private static void write(PrintStream to, ByteString text) {
+        if (!text.isEmpty()) {
+            to.write(text.toByteArray(), 0, text.size());
+            if (to.checkError()) {
+                throw new OutputClosedException();
+            }
+        }
+    }
+
+    private void print(ByteString outputLines, ByteString errorLines) {
+        printer.print(outputLines, errorLines, position());
     }
 
     /** Returns the field that asks for the chunks which have not been printed. It must be the first of the plan. */
@@ -50,7 +96,7 @@ final class RemoteOutput {
         ExecResponse response = stream.get();
         for (; !response.hasEnd(); response = stream.get()) {
             if (response.hasError()) {
-                errors.print(response.getError(), false);
+                print(ByteString.EMPTY, errors.add(response.getError(), false));
                 continue;
             }
             ByteString data = response.getOutput();
@@ -60,7 +106,7 @@ final class RemoteOutput {
             }
             first = false;
             if (!chunked) {
-                output.print(data, false);
+                print(output.add(data, false), ByteString.EMPTY);
                 continue;
             }
             received = received.concat(data);
@@ -83,28 +129,26 @@ final class RemoteOutput {
         if (chunk.size() < outputEnd + header.getInt()) {
             return false;
         }
-        output.print(chunk.substring(HEADER_BYTES, outputEnd), continues);
-        errors.print(chunk.substring(outputEnd), continues);
         nextChunk = number + 1;
+        print(
+                output.add(chunk.substring(HEADER_BYTES, outputEnd), continues),
+                errors.add(chunk.substring(outputEnd), continues));
         return true;
     }
 
     /** Prints the last lines, if they have no end. */
     void finish() {
-        output.print(ByteString.EMPTY, false);
-        errors.print(ByteString.EMPTY, false);
+        if (!output.held.isEmpty() || !errors.held.isEmpty()) {
+            print(output.add(ByteString.EMPTY, false), errors.add(ByteString.EMPTY, false));
+        }
     }
 
     /** Holds back the start of a line, so that the lines of other nodes do not land inside it. */
     private static final class Lines {
-        private final PrintStream to;
         private ByteString held = ByteString.EMPTY;
 
-        Lines(PrintStream to) {
-            this.to = to;
-        }
-
-        void print(ByteString more, boolean continues) {
+        /** Returns what can be printed now. */
+        ByteString add(ByteString more, boolean continues) {
             byte[] text = held.concat(more).toByteArray();
             int end = text.length;
             while (continues && end > 0 && text[end - 1] != '\n' && text[end - 1] != '\r') {
@@ -114,12 +158,7 @@ final class RemoteOutput {
                 end = text.length;
             }
             held = ByteString.copyFrom(text, end, text.length - end);
-            if (end > 0) {
-                to.write(text, 0, end);
-                if (to.checkError()) {
-                    throw new OutputClosedException();
-                }
-            }
+            return ByteString.copyFrom(text, 0, end);
         }
     }
 }

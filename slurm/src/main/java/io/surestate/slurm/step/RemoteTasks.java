@@ -49,8 +49,7 @@ final class RemoteTasks {
     }
 
     /** Waits for as long as the job lives: giving up would fail a job whose tasks still run. */
-    int run(ByteString plan, ByteString input) {
-        RemoteOutput output = new RemoteOutput(context.out(), context.err(), nodesOfJob);
+    int run(ByteString plan, ByteString input, RemoteOutput output) {
         try {
             return callUntilAnswered(() -> {
                 ByteString fields = output.field().concat(plan);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
+import io.surestate.api.step.WordReader;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
@@ -101,8 +102,13 @@ public final class Step {
     }
 
     private int start(List<StepPart> parts, SrunProcess srun, Slots slots) throws IOException {
-        Optional<StepGrant> grant = slots.take(
-                demand(parts), options.get(JobOption.IMMEDIATE).map(seconds -> Integer.valueOf("0" + seconds)));
+        StepProgress progress = new StepProgress(context, srun);
+        Optional<StepGrant> grant =
+                progress.recall(StepProgress.Fact.GRANT).map(kept -> StepGrant.read(new WordReader(kept)));
+        if (grant.isEmpty()) {
+            grant = slots.take(
+                    demand(parts), options.get(JobOption.IMMEDIATE).map(seconds -> Integer.valueOf("0" + seconds)));
+        }
         if (grant.isEmpty()) {
             return Immediate.refuse(context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
         }
@@ -120,7 +126,7 @@ public final class Step {
             handOver(step, thin);
             return ExitCode.DONE;
         }
-        return new StepCoordinator(context, connection, step, srun).run(ownerless);
+        return new StepCoordinator(context, connection, step, srun, progress).run(ownerless);
     }
 
     private Slots ownedSlots(JobComponents components, SrunProcess srun) {
@@ -160,7 +166,7 @@ public final class Step {
             fields.add("copy-input " + step.inputFile().map(Path::toString).orElse(""));
         }
         // The exchange of one node has no port to close.
-        ByteString plan = StepPlan.encode(fields).concat(step.planOf(0, false, step.openPmi()));
+        ByteString plan = StepPlan.encode(fields).concat(step.planOf(0, false, step.openPmi(Optional.empty())));
         step.prepare();
         srun.exec(
                 job.stepDirectory(step.id()).resolve(StepProtocol.PLAN_FILE),

@@ -8,6 +8,7 @@ import io.surestate.command.SrunProcess;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.step.StepProgress.Fact;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs a step from a JVM inside its job. The tasks on this node are descendants of srun, and each other node costs one Exec. */
+/**
+ * Runs a step from a JVM inside its job. The tasks on this node are descendants of srun, and each other node costs one Exec.
+ * A step whose resident process was killed goes through the same calls again, and skips what its {@link StepProgress} has.
+ */
 final class StepCoordinator {
     private static final Duration STOP_MARGIN = Duration.ofSeconds(StepProtocol.STOP_MARGIN_SECONDS);
 
@@ -32,6 +36,7 @@ final class StepCoordinator {
     private final JobAllocation job;
     private final SrunProcess srun;
     private final StepJournal journal;
+    private final StepProgress progress;
     private final Queue<Runnable> stops = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<Integer>> results = new ConcurrentLinkedQueue<>();
 
@@ -41,7 +46,9 @@ final class StepCoordinator {
     /** Only a step that needs an agent connects to the servers. */
     private Optional<Session> session = Optional.empty();
 
-    StepCoordinator(CliContext context, Connection connection, PlannedStep step, SrunProcess srun) {
+    StepCoordinator(
+            CliContext context, Connection connection, PlannedStep step, SrunProcess srun, StepProgress progress) {
+        this.progress = progress;
         this.context = context;
         this.connection = connection;
         this.step = step;
@@ -60,23 +67,41 @@ final class StepCoordinator {
         step.inputFile().ifPresent(context.caller()::requireLocal);
         context.caller().attach();
         context.caller().beforeCall(true);
+        progress.keep(Fact.GRANT, step.grant().text());
+        boolean prepared = progress.recall(Fact.PREPARED).isPresent();
+        Optional<Integer> exit = progress.recall(Fact.EXIT).map(Integer::valueOf);
+        progress.recall(Fact.ABORT).map(Integer::valueOf).ifPresent(aborted::complete);
+        // The nodes may have forgotten a step that has ended, and would start it again.
+        if (prepared && (exit.isPresent() || !journal.isRunning())) {
+            int code = exit.orElse(aborted.getNow(ExitCode.REFUSED));
+            journal.end(code);
+            return code;
+        }
         if (besideOlderSruns && !step.isLocal()) {
             journal.keepDirectory();
         }
         int code = ExitCode.REFUSED;
         try {
-            journal.start(step.record());
-            code = launch();
+            if (besideOlderSruns || !journal.isRunning()) {
+                journal.start(step.record());
+            }
+            code = launch(prepared);
+            if (!journal.isAborted()) {
+                progress.keep(Fact.EXIT, Integer.toString(code));
+            }
             return code;
         } finally {
             journal.end(code);
         }
     }
 
-    private int launch() throws IOException {
-        Optional<PmiExchange> pmi = step.openPmi();
+    private int launch(boolean prepared) throws IOException {
+        Optional<PmiExchange> pmi = step.openPmi(progress.recall(Fact.PMI));
         try {
-            step.prepare();
+            pmi.flatMap(PmiExchange::identity).ifPresent(identity -> progress.keep(Fact.PMI, identity));
+            if (!prepared) {
+                step.prepare();
+            }
             session = step.needsExec() ? Optional.of(job.connect(connection)) : Optional.empty();
             ControlRelay relay = ControlRelay.start(
                     context,
@@ -86,10 +111,11 @@ final class StepCoordinator {
                             .map(this::remote)
                             .toList());
             try (relay) {
-                if (!startContainers()) {
+                if (!prepared && !startContainers()) {
                     journal.abort();
                     return ExitCode.REFUSED;
                 }
+                progress.keep(Fact.PREPARED);
                 return step.options().has(JobOption.PTY) ? runOnTerminal() : runTasks(pmi);
             }
         } catch (RuntimeException failed) {
@@ -129,9 +155,10 @@ final class StepCoordinator {
             exchange.start();
             var unused = exchange.aborted().thenAccept(aborted::complete);
         });
-        Optional<InputChunks> chunks = step.copiesInput() ? Optional.of(openInput()) : Optional.empty();
-        Optional<ByteString> whole = chunks.flatMap(InputChunks::whole);
-        boolean streamed = chunks.isPresent() && whole.isEmpty();
+        Optional<StepInput> input =
+                step.copiesInput() ? Optional.of(new StepInput(context, step.inputFile(), progress)) : Optional.empty();
+        Optional<ByteString> whole = input.flatMap(StepInput::whole);
+        boolean streamed = input.isPresent() && whole.isEmpty();
         SrunSignals signals = new SrunSignals(
                 context, step.options(), step.slurmId(), signal -> journal.request("signal " + signal), this::cancel);
         return ExitGuard.run(context, this::cancel, () -> {
@@ -141,7 +168,7 @@ final class StepCoordinator {
                 Slots.Share share = step.shares().get(node);
                 ByteString plan = step.planOf(node, streamed, pmi);
                 CompletableFuture<Integer> result =
-                        job.isLocal(share.host()) ? startLocal(plan, whole) : startRemote(share, plan, whole);
+                        job.isLocal(share.host()) ? startLocal(plan, whole) : startRemote(node, plan, whole);
                 results.add(result.whenComplete((code, failure) -> {
                     if (failure != null) {
                         aborted.completeExceptionally(failure);
@@ -151,21 +178,18 @@ final class StepCoordinator {
                 }));
             }
             if (streamed) {
-                stream(chunks.orElseThrow());
+                stream(input.orElseThrow());
             }
             return signals.exitCode(awaitAll());
         });
     }
 
-    private InputChunks openInput() {
-        return step.inputFile()
-                .map(file -> InputChunks.ofFile(context, file))
-                .orElseGet(() -> InputChunks.ofStandardInput(context));
-    }
-
     private CompletableFuture<Integer> startLocal(ByteString plan, Optional<ByteString> input) {
-        write(StepProtocol.PLAN_FILE, plan);
-        input.ifPresent(data -> write(StepProtocol.INPUT_FILE, data));
+        if (progress.recall(Fact.LOCAL_PLAN).isEmpty()) {
+            write(StepProtocol.PLAN_FILE, plan);
+            input.ifPresent(data -> write(StepProtocol.INPUT_FILE, data));
+            progress.keep(Fact.LOCAL_PLAN);
+        }
         stops.add(() -> write(StepProtocol.STOP_FILE, ByteString.EMPTY));
         try {
             // What follows its end may print, which the thread that hears of it must not wait for.
@@ -176,28 +200,31 @@ final class StepCoordinator {
         }
     }
 
-    private CompletableFuture<Integer> startRemote(Slots.Share share, ByteString plan, Optional<ByteString> input) {
-        RemoteTasks remote = remote(share);
+    private CompletableFuture<Integer> startRemote(int node, ByteString plan, Optional<ByteString> input) {
+        RemoteTasks remote = remote(step.shares().get(node));
         stops.add(remote::stop);
         ByteString whole = StepPlan.encode(List.of(step.runningSteps())).concat(plan);
-        return CompletableFuture.supplyAsync(() -> remote.run(whole, input.orElse(ByteString.EMPTY)), this::spawn);
+        return CompletableFuture.supplyAsync(
+                () -> remote.run(
+                        whole,
+                        input.orElse(ByteString.EMPTY),
+                        progress.outputOf(node, job.hosts().size())),
+                this::spawn);
     }
 
-    private void stream(InputChunks chunks) {
+    private void stream(StepInput input) {
         List<InputFeed> feeds = step.shares().stream()
                 .map(share -> job.isLocal(share.host())
                         ? InputFeed.local(step.program(), journal.id(), job.environment())
                         : InputFeed.remote(context, session.orElseThrow(), job.taskOn(share.host()), journal.id()))
                 .toList();
-        CompletableFuture.runAsync(() -> InputFeed.sendAll(context, chunks.next(), chunks, feeds), this::spawn)
-                .exceptionally(failure -> {
-                    aborted.completeExceptionally(failure);
-                    return null;
-                });
+        CompletableFuture.runAsync(() -> input.stream(feeds), this::spawn).exceptionally(failure -> {
+            aborted.completeExceptionally(failure);
+            return null;
+        });
     }
 
     private void nodeEnded(int node, int code, Optional<PmiExchange> pmi) {
-
         pmi.ifPresent(exchange -> exchange.ended(node, code));
         if (code != 0 && step.first().killsOnBadExit()) {
             aborted.complete(code);
@@ -237,6 +264,8 @@ final class StepCoordinator {
                 return highestCode();
             }
             int code = aborted.join();
+            // A stalled reader of the output must not hold up the stop.
+            spawn(() -> progress.keep(Fact.ABORT, Integer.toString(code)));
             stopAndWait();
             return code;
         } catch (CompletionException failed) {

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * {@link io.surestate.api.StepLog}. The agent's {@code Step::Mode::Lead} does the same. Thread-safe.
  */
 final class StepJournal {
+    /** This file repeats the lines of the control file that have reached the other nodes. */
+    static final String RELAYED_FILE = "relayed";
+
     private static final String PIDS_FILE = "pids";
     private static final String TERMINAL_FILE = "terminal";
 
@@ -42,6 +45,10 @@ final class StepJournal {
 
     Path file(String name) {
         return job.stepDirectory(id).resolve(name);
+    }
+
+    boolean isRunning() {
+        return Files.exists(file(StepProtocol.RUNNING_FILE));
     }
 
     void start(String record) throws IOException {
@@ -92,7 +99,12 @@ final class StepJournal {
         log("end", exitCode);
         boolean unused = file(PIDS_FILE).toFile().length() == 0 || Files.exists(file(TERMINAL_FILE));
         Stream<String> rest = Stream.of(
-                StepProtocol.CONTROL_FILE, StepProtocol.PLAN_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE);
+                StepProtocol.CONTROL_FILE,
+                StepProtocol.PLAN_FILE,
+                StepProtocol.STOP_FILE,
+                RELAYED_FILE,
+                PIDS_FILE,
+                TERMINAL_FILE);
         Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
                 .map(name -> file(name).toFile())
                 .forEach(File::delete);

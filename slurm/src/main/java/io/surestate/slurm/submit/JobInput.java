@@ -67,8 +67,9 @@ public final class JobInput {
                     .build();
             InputFeed.sendAll(
                     context,
+                    0,
                     first,
-                    chunks,
+                    chunks::next,
                     List.of(InputFeed.remote(context, session, script, StepProtocol.SCRIPT_INPUT_ID)));
         });
     }

@@ -33,7 +33,7 @@ class PmiPortTest implements PmiPort.Listener {
 
     @Test
     void strangersAndANodeThatDoesNotReadHoldBackNobody() throws Exception {
-        PmiPort port = new PmiPort(2, "secret");
+        PmiPort port = new PmiPort(2, "secret", 0);
         FutureTask<Boolean> serving = new FutureTask<>(() -> {
             port.serve(this);
             return true;

@@ -82,7 +82,7 @@ sub remove_ended_steps {
         my $path = step_directory($origin . $number);
         # Its srun may have been killed, and have left the ranks running.
         next if listed_in("$path/" . PIDS_FILE) || listed_in("$path.supervisor");
-        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, RUNNING_FILE, STOP_FILE, TERMINAL_FILE, qw(out err chunk lock status attached terminated);
+        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, RUNNING_FILE, STOP_FILE, TERMINAL_FILE, qw(out err chunk lock status attached terminated relayed);
         unlink $path . INPUT_SUFFIX . '/closed';
         rmdir for "$path/started", $path, $path . INPUT_SUFFIX;
     }

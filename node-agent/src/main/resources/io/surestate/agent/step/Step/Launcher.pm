@@ -2,6 +2,7 @@
 package Step::Launcher;
 use strict;
 use warnings;
+use Fcntl qw(F_SETFD);
 use Step::Files qw(by_kind fields_in);
 use Step::Gpus qw(number_gpus);
 use Step::Job qw(decode_variables fail scripts_directory task_directory);
@@ -137,7 +138,7 @@ sub open_input {
 sub exec_rank {
     my ($self, $rank, %extra) = @_;
     $self->set_environment($rank);
-    Step::Pmi::hand_over($extra{pmi}) if $extra{pmi};
+    $ENV{PMI_FD} = fileno $extra{pmi} if $extra{pmi} && fcntl $extra{pmi}, F_SETFD, 0;
     $self->open_input($rank, $extra{pipe});
     set_limits($self->{plan}{limits}[0]);
     reset_signals();

@@ -7,18 +7,19 @@
 package Step::Pmi;
 use strict;
 use warnings;
-use Fcntl qw(F_SETFD);
 use Socket qw(AF_UNIX IPPROTO_TCP MSG_NOSIGNAL PF_UNSPEC SOCK_STREAM TCP_NODELAY);
 use Step::Job qw(fail report);
+use Step::Process qw(POLL_SECONDS pause);
 use Step::Protocol qw(PMI_VALUE_BYTES_MAX);
 
 use constant { LINE_BYTES_MAX => 65536, CONNECT_SECONDS => 60 };
 
 my $OPEN_MPI_ADVICE = 'this program uses Open MPI: start it with srun --mpi=pmix and with its mpirun on PATH, or with --mpi=none for tasks that run alone';
 
+# $running maps the pids of this node's ranks to their numbers, and $is_ending says whether the step is being stopped.
 sub new {
-    my ($class, $plan, $ranks) = @_;
-    my %self = map { $_ => $plan->{"pmi-$_"}[0] } qw(size application exchange job-id);
+    my ($class, $plan, $ranks, $running, $is_ending) = @_;
+    my %self = ((map { $_ => $plan->{"pmi-$_"}[0] } qw(size application exchange job-id)), running => $running, is_ending => $is_ending);
     return bless { %self, ranks => $ranks, keys => { PMI_process_mapping => $plan->{'pmi-mapping'}[0] }, peers => {}, new => [], waiting => [] }, $class;
 }
 
@@ -28,20 +29,6 @@ sub socket_for {
     socketpair my $own, my $end, AF_UNIX, SOCK_STREAM, PF_UNSPEC or fail("socketpair: $!");
     $self->listen_to($own, sub { $self->answer_all($own, $rank, @_) }, sub { });
     return $end;
-}
-
-sub rank_started {
-    my ($self, $rank, $pid) = @_;
-    $self->{pids}{$rank} = $pid;
-    return;
-}
-
-# The rank's process calls this before it runs its program.
-sub hand_over {
-    my ($end) = @_;
-    fcntl $end, F_SETFD, 0;
-    $ENV{PMI_FD} = fileno $end;
-    return;
 }
 
 # Returns pairs of a socket and of what to call when it is readable, for IO::Select.
@@ -54,21 +41,6 @@ sub sockets {
 sub failure {
     my ($self) = @_;
     return $self->{failure};
-}
-
-sub size {
-    my ($self) = @_;
-    return $self->{size};
-}
-
-sub application {
-    my ($self) = @_;
-    return $self->{application};
-}
-
-sub job_id {
-    my ($self) = @_;
-    return $self->{'job-id'} // 'step';
 }
 
 # $on_text gets a reference to what has arrived, and removes what it has used.
@@ -117,7 +89,7 @@ sub greet {
     $self->exchange;
     return 'response_to_init pmi_version=1 pmi_subversion=1 rc=0' if $version eq '1';
     require Step::Pmi2;
-    $self->{version_2} //= Step::Pmi2->new($self);
+    $self->{version_2} //= Step::Pmi2->new($self, map { $_ => $self->{$_} } qw(size application job-id));
     $self->{uses_version_2}{$rank} = 1;
     return 'response_to_init rc=0 pmi_version=2 pmi_subversion=0';
 }
@@ -170,22 +142,26 @@ sub answer {
 # MPICH leaves the rank's end to its process manager, and would return from MPI_Abort.
 sub abort_for {
     my ($self, $rank, $code) = @_;
-    kill '-KILL', $self->{pids}{$rank};
+    kill '-KILL', grep { $self->{running}{$_} == $rank } keys %{ $self->{running} };
     return $self->abort(($code =~ /\A(-?\d{1,9})\z/ ? $1 % 256 : 0) || 1, "task $rank aborted the step");
 }
 
-# Returns the connection to srun, which a step of one node does not have.
+# Returns the connection to srun, which a step of one node does not have. If the process that serves srun is killed, another opens its port.
 sub exchange {
     my ($self) = @_;
-    my ($host, $port, $greeting) = split / /, delete $self->{exchange} // (return $self->{srun}), 3;
+    my $address = delete $self->{exchange} // return $self->{srun};
+    my ($deadline, $host, $port, $greeting) = (time + CONNECT_SECONDS, split / /, $address, 3);
     require IO::Socket::IP;
-    $self->{srun} = IO::Socket::IP->new(PeerHost => $host, PeerPort => $port, Timeout => CONNECT_SECONDS);
-    if (!$self->{srun}) {
-        $self->abort(1, "cannot reach srun at $host port $port: $@");
-        return;
+    until ($self->{srun} = IO::Socket::IP->new(PeerHost => $host, PeerPort => $port, Timeout => CONNECT_SECONDS)) {
+        return $self->abort(1, "cannot reach srun at $host port $port: $@") if time > $deadline || $self->{failure} || $self->{is_ending}->();
+        pause(POLL_SECONDS);
     }
     setsockopt $self->{srun}, IPPROTO_TCP, TCP_NODELAY, 1;
-    $self->listen_to($self->{srun}, sub { $self->hear_all(@_) }, sub { $self->abort(1, 'the connection to srun has ended') });
+    $self->listen_to($self->{srun}, sub { $self->hear("$1") while ${ $_[0] } =~ s/\A(.*)\n// }, sub {
+        $self->{exchange} = $address if !$self->{failure};
+        # No other process knows how far a barrier had come.
+        @{ $self->{waiting} } == $self->{ranks} ? $self->abort(1, 'the connection to srun has ended') : $self->exchange;
+    });
     send_lines($self->{srun}, $greeting);
     return $self->{srun};
 }
@@ -201,12 +177,6 @@ sub subscribe {
 sub mark_used {
     my ($self) = @_;
     $self->{used} = 1;
-    return;
-}
-
-sub hear_all {
-    my ($self, $pending) = @_;
-    $self->hear("$1") while ${$pending} =~ s/\A(.*)\n//;
     return;
 }
 

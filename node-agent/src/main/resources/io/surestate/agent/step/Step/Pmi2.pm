@@ -8,8 +8,8 @@ use warnings;
 use constant LENGTH_CHARS => 6;
 
 sub new {
-    my ($class, $pmi) = @_;
-    return bless { pmi => $pmi, attributes => {}, awaited => {} }, $class;
+    my ($class, $pmi, %step) = @_;
+    return bless { %step, pmi => $pmi, attributes => {}, awaited => {} }, $class;
 }
 
 # Removes the first whole message from the text, and returns it.
@@ -57,13 +57,13 @@ sub answer {
     my %request = map { s/;;/;/gr } $message =~ /([^=;]+)=((?:[^;]|;;)*);/g;
     my ($pmi, $command, $key) = ($self->{pmi}, $request{cmd} // '', $request{key} // '');
     my %replies = (
-        'fullinit' => sub { ('pmi-version' => 2, 'pmi-subversion' => 0, rank => $rank, size => $pmi->size, appnum => $pmi->application,
+        'fullinit' => sub { ('pmi-version' => 2, 'pmi-subversion' => 0, rank => $rank, size => $self->{size}, appnum => $self->{application},
             debugged => 'FALSE', pmiverbose => 'FALSE') },
         'finalize'         => sub { () },
-        'job-getid'        => sub { (jobid => $pmi->job_id) },
+        'job-getid'        => sub { (jobid => $self->{'job-id'} // 'step') },
         'kvs-put'          => sub { $pmi->put(escaped($key), escaped($request{value})) },
         'kvs-get'          => sub { found(scalar $self->value_of($key)) },
-        'info-getjobattr'  => sub { found($key eq 'universeSize' ? $pmi->size : $key eq 'PMI_process_mapping' ? $pmi->get($key) : undef) },
+        'info-getjobattr'  => sub { found($key eq 'universeSize' ? $self->{size} : $key eq 'PMI_process_mapping' ? $pmi->get($key) : undef) },
         'info-putnodeattr' => sub { $self->put_attribute($key, $request{value} // '') },
         'info-getnodeattr' => sub { found($self->{attributes}{$key}) },
     );

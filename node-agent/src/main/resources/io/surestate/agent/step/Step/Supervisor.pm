@@ -208,7 +208,7 @@ sub start_helpers {
     my @ranks = $launcher->ranks;
     if ($plan->{'pmi-size'}) {
         require Step::Pmi;
-        $self->{pmi} = Step::Pmi->new($plan, scalar @ranks);
+        $self->{pmi} = Step::Pmi->new($plan, scalar @ranks, $self->{running}, sub { $self->is_job_stopping || $self->is_cancelled });
     }
     $self->{output} = Step::Output->new($self->{pmi}, $plan, sub { $self->watch });
     for my $epilog (@{ $plan->{'task-epilog'} // [] }) {
@@ -272,7 +272,6 @@ sub start_rank {
         $self->{launcher}->exec_rank($rank, %extra);
     }
     $self->{directory}->add_process(PIDS_FILE, $pid);
-    $pmi->rank_started($number, $pid) if $pmi;
     $self->{running}{$pid} = $number;
     return;
 }
