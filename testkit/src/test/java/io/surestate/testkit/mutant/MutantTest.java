@@ -41,6 +41,7 @@ class MutantTest {
     }
 
     @Tag("simulation")
+    @Tag("safety")
     @ParameterizedTest
     @MethodSource("mutants")
     void isFoundByItsSeed(Mutant mutant) throws ReflectiveOperationException {
@@ -49,6 +50,7 @@ class MutantTest {
 
     @Test
     @Tag("simulation")
+    @Tag("safety")
     void withoutADefectNothingIsFound() throws ReflectiveOperationException {
         MutantLoader same = new MutantLoader(Map.of(), MutantTest.class.getClassLoader());
         assertThat(same.create(SeedTrial.class).run(2)).isEmpty();

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation of regions finds each defect that would run a job twice. */
 @Tag("regions")
+@Tag("safety")
 class RegionMutantTest {
     private static final int SEEDS_MAX = 2_000;
     private static final String IMPORTS = "io.surestate.statemachine.region.ImportJobsHandler";
