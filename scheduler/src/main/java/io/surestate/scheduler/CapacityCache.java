@@ -1,6 +1,7 @@
 package io.surestate.scheduler;
 
 import io.surestate.api.JobTypes;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Telemetry;
@@ -25,7 +26,6 @@ import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.rule.Weights;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
+import io.surestate.api.field.SettingLevel;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.QueueSettings;
@@ -22,7 +23,6 @@ import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.resource.SettingLevel;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;

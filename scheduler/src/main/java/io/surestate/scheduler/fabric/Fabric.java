@@ -1,9 +1,9 @@
 package io.surestate.scheduler.fabric;
 
+import io.surestate.api.field.Spreads;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.scheduler.capacity.NodeSet;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.surestate.scheduler.gang;
 
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.fabric.Fabric;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

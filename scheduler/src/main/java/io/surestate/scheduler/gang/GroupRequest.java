@@ -1,8 +1,8 @@
 package io.surestate.scheduler.gang;
 
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.Shape;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.gang;
 
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.NodeSet;
@@ -7,7 +8,6 @@ import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.gang;
 
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.DeviceRequirement;
@@ -7,7 +8,6 @@ import io.surestate.scheduler.capacity.Extent;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
-import io.surestate.statemachine.state.value.Spreads;
 
 /**
  * An upper bound on how many tasks of one shape fit on each node at the time of creation. Fragmentation may make it

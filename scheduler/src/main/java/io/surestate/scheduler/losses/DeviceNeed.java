@@ -1,13 +1,13 @@
 package io.surestate.scheduler.losses;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.scheduler.gang.GroupRequest;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.surestate.scheduler.summary;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.HostRanges;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Job;
@@ -17,7 +18,6 @@ import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.decision;
 
 import io.surestate.api.DeviceCondition;
+import io.surestate.api.field.SettingLevel;
 import java.util.function.Predicate;
 
 /** Defines the levels of apply behaviour. What a level does is frozen; a change of behaviour is a new handler from a new level. */
@@ -189,7 +190,7 @@ public final class FeatureLevels {
     public static final int RUN_RECORDS = 10;
 
     /** A setting applies quotas, class limits and advance reservations to the plans of external schedulers. */
-    public static final int EXTERNAL_LIMITS = 10;
+    public static final int EXTERNAL_LIMITS = SettingLevel.LIMIT_EXTERNAL_SCHEDULERS.level();
 
     /** One command cancels or updates several jobs. */
     public static final int BULK_CHANGES = 11;
@@ -222,7 +223,7 @@ public final class FeatureLevels {
     public static final int ELEMENT_NUMBERS = 11;
 
     /** The queue settings have the edition of strict Slurm mode. */
-    public static final int SLURM_EDITIONS = 12;
+    public static final int SLURM_EDITIONS = SettingLevel.SLURM_EDITION.level();
 
     /** The sums of losses have the cause fragmentation. */
     public static final int FRAGMENTATION_SUMS = 12;
@@ -234,7 +235,7 @@ public final class FeatureLevels {
     public static final int ROLLBACKS = 12;
 
     /** A job, a class or the cluster can make gangs wait for one domain, and a gang records when it became eligible. */
-    public static final int DOMAIN_WAIT = 12;
+    public static final int DOMAIN_WAIT = SettingLevel.DOMAIN_WAIT.level();
 
     /** An elastic gang can shrink by domains and gives up broken slices, and a task takes the nearest spare. */
     public static final int SHRINK_BY_DOMAIN = 12;
@@ -282,7 +283,7 @@ public final class FeatureLevels {
     public static final int BROKEN_SLICES_STAY = 13;
 
     /** The cluster can limit every wait for few domains. */
-    public static final int MAX_DOMAIN_WAIT = 13;
+    public static final int MAX_DOMAIN_WAIT = SettingLevel.MAX_DOMAIN_WAIT.level();
 
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;

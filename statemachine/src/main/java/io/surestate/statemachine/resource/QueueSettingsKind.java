@@ -2,6 +2,7 @@ package io.surestate.statemachine.resource;
 
 import io.surestate.api.Ranges;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.field.SettingLevel;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;

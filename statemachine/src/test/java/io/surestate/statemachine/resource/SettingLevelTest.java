@@ -3,6 +3,7 @@ package io.surestate.statemachine.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.surestate.api.field.SettingLevel;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.QueueSettings;
 import java.util.Comparator;

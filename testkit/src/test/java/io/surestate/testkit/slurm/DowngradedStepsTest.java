@@ -43,7 +43,7 @@ class DowngradedStepsTest extends TwoNodeSlurm {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_6_0, true, false", "V0_6_0, false, false", "V0_6_0, true, true"})
+    @CsvSource({"V0_6_0, true, false", "V0_6_0, false, false", "V0_6_0, true, true", "V0_7_0, true, false"})
     void allStepsRun(Release release, boolean withSsctl, boolean upgradesAgain) throws Exception {
         String classPath = release.classPath();
         submit();

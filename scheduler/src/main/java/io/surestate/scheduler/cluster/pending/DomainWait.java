@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.pending;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobTypes;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -11,7 +12,6 @@ import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
-import io.surestate.statemachine.state.value.Spreads;
 import java.time.Instant;
 import java.util.stream.Stream;
 

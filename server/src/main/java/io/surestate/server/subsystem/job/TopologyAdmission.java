@@ -1,10 +1,10 @@
 package io.surestate.server.subsystem.job;
 
 import io.surestate.api.Names;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.server.api.Problems;
-import io.surestate.statemachine.state.value.Spreads;
 
 /** Validates topology constraints. A level need not exist yet, since nodes may join later. */
 final class TopologyAdmission {

@@ -1,10 +1,10 @@
 package io.surestate.statemachine.state.query;
 
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.value.Spreads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.surestate.statemachine.state.value;
+package io.surestate.api.field;
 
 import io.surestate.api.v1.Topology;
 import java.util.OptionalInt;

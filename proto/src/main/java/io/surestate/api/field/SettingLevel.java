@@ -1,7 +1,6 @@
-package io.surestate.statemachine.resource;
+package io.surestate.api.field;
 
 import com.google.protobuf.Message;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,12 +9,12 @@ import java.util.stream.Stream;
  * comes first. Apply reads this, so a level never changes.
  */
 public enum SettingLevel {
-    MAX_DOMAIN_WAIT("max_domain_wait_millis", "maxDomainWait", FeatureLevels.MAX_DOMAIN_WAIT),
-    SLURM_EDITION("slurm_edition", "slurmEdition", FeatureLevels.SLURM_EDITIONS),
-    DOMAIN_WAIT("domain_wait_millis", "domainWait", FeatureLevels.DOMAIN_WAIT),
-    STRICT_SLURM("strict_slurm", "strictSlurm", FeatureLevels.JOB_CLASSES),
-    USER_FAIR_SHARE("user_fair_share", "userFairShare", FeatureLevels.JOB_CLASSES),
-    LIMIT_EXTERNAL_SCHEDULERS("limit_external_schedulers", "limitExternalSchedulers", FeatureLevels.EXTERNAL_LIMITS);
+    MAX_DOMAIN_WAIT("max_domain_wait_millis", "maxDomainWait", 13),
+    SLURM_EDITION("slurm_edition", "slurmEdition", 12),
+    DOMAIN_WAIT("domain_wait_millis", "domainWait", 12),
+    STRICT_SLURM("strict_slurm", "strictSlurm", 10),
+    USER_FAIR_SHARE("user_fair_share", "userFairShare", 10),
+    LIMIT_EXTERNAL_SCHEDULERS("limit_external_schedulers", "limitExternalSchedulers", 10);
 
     private final String field;
     private final String key;
