@@ -4,6 +4,7 @@ import io.surestate.api.AttestationPolicies;
 import io.surestate.api.NodePools;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.field.SettingLevel;
+import io.surestate.api.field.StoredQueueSettings;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ConfigResource;
@@ -19,7 +20,6 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.output.OutputOption;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.resource.QueueSettingsKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -120,7 +120,7 @@ public final class ResourceApply extends ClusterCommand {
 
     private static Stream<SettingLevel> settings(ConfigResource resource) {
         return Stream.of(
-                        QueueSettingsKind.highestSetting(resource.getQueuesettings()),
+                        SettingLevel.highestIn(StoredQueueSettings.of(resource.getQueuesettings())),
                         SettingLevel.highestIn(resource.getJobclass()),
                         Optional.of(SettingLevel.DOMAIN_WAIT)
                                 .filter(setting -> DomainWaits.isStated(

@@ -3,6 +3,7 @@ package io.surestate.statemachine.resource;
 import io.surestate.api.Ranges;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.field.SettingLevel;
+import io.surestate.api.field.StoredQueueSettings;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
@@ -45,17 +46,14 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         require(DomainWaits.problem(requested.getDomainWaitMillis()));
         require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
-        return object(row(requested));
+        return object(StoredQueueSettings.of(requested));
     }
 
     @Override
     public int levelOf(ClusterQueueSettings settings) {
-        return highestSetting(settings).map(SettingLevel::level).orElseGet(this::level);
-    }
-
-    /** Returns the setting of the highest level that the object would store. */
-    public static Optional<SettingLevel> highestSetting(ClusterQueueSettings settings) {
-        return SettingLevel.highestIn(row(settings));
+        return SettingLevel.highestIn(StoredQueueSettings.of(settings))
+                .map(SettingLevel::level)
+                .orElseGet(this::level);
     }
 
     /** A file that names no edition keeps the present one. */
@@ -86,30 +84,7 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         if (before.hasSlurmEdition()) {
             meta.getQueueSettingsBuilder().setSlurmEdition(before.getSlurmEdition());
         }
-        objects.forEach(object -> meta.setQueueSettings(row(object)));
-    }
-
-    private static QueueSettings row(ClusterQueueSettings object) {
-        QueueSettings.Builder row = QueueSettings.newBuilder();
-        if (object.getLimitExternalSchedulers()) {
-            row.setLimitExternalSchedulers(true);
-        }
-        if (object.getStrictSlurm()) {
-            row.setStrictSlurm(true);
-        }
-        if (object.getDomainWaitMillis() != 0) {
-            row.setDomainWaitMillis(object.getDomainWaitMillis());
-        }
-        if (object.hasMaxDomainWaitMillis()) {
-            row.setMaxDomainWaitMillis(object.getMaxDomainWaitMillis());
-        }
-        if (object.hasSlurmEdition()) {
-            row.setSlurmEdition(object.getSlurmEdition());
-        }
-        return (object.getUserFairShare() ? row.setUserFairShare(true) : row)
-                .setStarvationLimitMillis(object.getStarvationLimitMillis())
-                .setHalfLifeMillis(object.getHalfLifeMillis())
-                .build();
+        objects.forEach(object -> meta.setQueueSettings(StoredQueueSettings.of(object)));
     }
 
     private static ClusterQueueSettings object(QueueSettings row) {
