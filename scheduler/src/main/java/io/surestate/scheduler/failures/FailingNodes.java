@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Names the nodes on which attempts fail too often. An attempt is expected to fail as often as those of its user and size do on other
@@ -25,6 +27,9 @@ public final class FailingNodes {
 
     /** These are the factors by which a node is suspected to raise the odds of a failure. */
     private static final double[] FACTORS = {2, 4, 8, 16, 64, 256};
+
+    private static final double[] LOG_FACTORS =
+            DoubleStream.of(FACTORS).map(Math::log).toArray();
 
     /** The rate of a wider group weighs as much as this many attempts of a narrower one. */
     private static final double PRIOR_ATTEMPTS = 4;
@@ -42,6 +47,17 @@ public final class FailingNodes {
         /** Returns the groups to which the attempts of this user and size belong, the widest first. */
         List<Group> withWider() {
             return List.of(new Group("", sizeClass), new Group(user, 0), this);
+        }
+
+        /** Groups are looked up millions of times, and the generated methods are slow until the JVM has optimized them. */
+        @Override
+        public int hashCode() {
+            return 31 * user.hashCode() + sizeClass;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Group group && sizeClass == group.sizeClass && user.equals(group.user);
         }
     }
 
@@ -145,8 +161,8 @@ public final class FailingNodes {
             expected += count.attempts() * rate;
             double[] ofUser = logRatios.computeIfAbsent(group.user(), first -> new double[FACTORS.length]);
             for (int i = 0; i < FACTORS.length; i++) {
-                ofUser[i] += count.failures() * Math.log(FACTORS[i])
-                        - count.attempts() * Math.log(1 - rate + rate * FACTORS[i]);
+                ofUser[i] +=
+                        count.failures() * LOG_FACTORS[i] - count.attempts() * Math.log(1 - rate + rate * FACTORS[i]);
             }
         }
         List<Attempt> failed = attempts.stream().filter(Attempt::failed).toList();
