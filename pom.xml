@@ -568,11 +568,11 @@
         </property>
       </activation>
       <properties>
-        <!-- One pass keeps both cores busy: tests of clusters wait while other modules compile. -->
+        <!-- One pass keeps both cores busy: tests of clusters wait while those of other modules compute. -->
         <groups>none() | safety | smoke</groups>
         <release.skip>false</release.skip>
-        <!-- These tests wait for leases and elections half of the time, so it takes four to keep two cores busy. -->
-        <testkit.forks>4</testkit.forks>
+        <!-- These tests often wait for leases and elections. More than three keep each other waiting, while their idle servers use CPU. -->
+        <testkit.forks>3</testkit.forks>
       </properties>
     </profile>
     <!-- .ci/lint runs Error Prone outside the build. This profile writes the class paths for it. -->

@@ -60,6 +60,11 @@ final class ClassArchives {
         return arguments;
     }
 
+    /** Returns once the archives are made. */
+    static void prepare() {
+        var unused = arguments(ServerMain.class.getName());
+    }
+
     /** Returns the arguments of a program that has no archive. It starts faster if its classes are not verified. */
     static List<String> withoutArchive(String classPath, String mainClass) {
         return List.of(

@@ -50,6 +50,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** All servers of a new cluster, started together, with the programs of another version. */
     public static ProcessCluster start(ClusterLayout layout, String classPath) {
+        // This version's programs come later. The cluster would use CPU for nothing while their archives are made.
+        ClassArchives.prepare();
         ProcessCluster cluster = new ProcessCluster(layout);
         for (int server = 0; server < layout.size(); server++) {
             cluster.useClassPath("s" + (server + 1), classPath);

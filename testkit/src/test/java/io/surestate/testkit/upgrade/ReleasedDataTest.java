@@ -17,8 +17,10 @@ import io.surestate.server.datadir.RestoreAssembly;
 import io.surestate.server.replication.disk.Directories;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.CapturedLog;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
+import io.surestate.testkit.cluster.JvmCluster;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.compat.CommandOutput;
 import java.io.IOException;
@@ -135,15 +137,17 @@ class ReleasedDataTest {
     void dataOfTheReleaseIsOpenedWhole(Release release) throws Exception {
         unpack(release);
         try (ReleasedWebhook webhook = new ReleasedWebhook(layout);
+                CapturedLog predictions = new CapturedLog("io.surestate.server.subsystem.prediction");
+                JvmCluster servers = JvmCluster.stopped(layout);
                 ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
-            cluster.restartServer(0);
+            servers.restart(0);
             await().atMost(SOON).ignoreExceptions().until(() -> api.status().getRevision() > 0);
             String[] digest = Files.readString(data.digest()).split(" ", -1);
             assertThat(Digests.of(layout, 0, Long.parseLong(digest[0])).getDigest())
                     .isEqualTo(digest[1]);
             // A job shows what was learned from history, which a leader reads in the background.
-            await().atMost(SOON).until(() -> Files.readString(cluster.log("s1")).contains("Predictors trained"));
+            await().atMost(SOON).until(() -> predictions.contains("Predictors trained"));
             for (String command : data.lists()) {
                 assertPrintsAsBefore(command);
             }
@@ -173,7 +177,7 @@ class ReleasedDataTest {
                     .doesNotContain("Corrupt journal");
             if (data.hasResources()) {
                 assertJobGetsItsSecretAndUpload(api);
-                cluster.stopServer(0);
+                servers.stop(0);
                 assertAdminSeesObjectsAsBefore();
             }
         }
@@ -193,9 +197,9 @@ class ReleasedDataTest {
     /** Starts the stopped server with authentication, without which nobody can read these kinds. */
     private void assertAdminSeesObjectsAsBefore() throws IOException {
         layout = data.securedLayout();
-        try (ProcessCluster cluster = ProcessCluster.of(layout);
+        try (JvmCluster servers = JvmCluster.stopped(layout);
                 Api api = Api.of(layout)) {
-            cluster.restartServer(0);
+            servers.restart(0);
             await().atMost(SOON).ignoreExceptions().until(() -> api.status().getRevision() > 0);
             for (String kind : data.adminKinds()) {
                 assertHasObjectsAsBefore(kind);
