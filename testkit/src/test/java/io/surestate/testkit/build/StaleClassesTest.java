@@ -39,6 +39,12 @@ class StaleClassesTest {
         source("high/src/main/java", "CallsChild", "class CallsChild { void run(Child child) { child.run(); } }");
         source("high/src/main/java", "CallsInlines", "class CallsInlines { int max = new Inlines().max(); }");
         source("high/src/main/java", "HasJob", "class HasJob { Job.Builder job; Second second; }");
+        source("low/src/main/java", "Codes", "class Codes { static final int NONE = 0; }");
+        source("high/src/main/java", "Compares", "class Compares { boolean is(int i) { return i > Codes.NONE; } }");
+        source(
+                "high/src/main/java",
+                "Switches",
+                "import static io.surestate.Codes.NONE;\nclass Switches { void on(int i) { switch (i) { case NONE: } } }");
         for (String module : List.of("low", "high")) {
             List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", classes("low")));
             arguments.addAll(List.of("-d", classes(module)));
@@ -62,6 +68,13 @@ class StaleClassesTest {
         edit("low/src/main/java/io/surestate/Limits.java");
 
         assertThat(deleted()).containsExactlyInAnyOrder("Limits", "Limits$Part", "Derived", "Inlines", "InlinesTwice");
+    }
+
+    @Test
+    void aChangedConstantOutdatesTheClassesWhoseFilesKeepNoTraceOfIt() throws Exception {
+        edit("low/src/main/java/io/surestate/Codes.java");
+
+        assertThat(deleted()).containsExactlyInAnyOrder("Codes", "Compares", "Switches");
     }
 
     @Test
