@@ -58,8 +58,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
             names = "--max-domain-wait",
             paramLabel = "DURATION",
-            description =
-                    "No gang waits longer for few domains, whatever it or its classes say; 0s to 365d. A new cluster has 365d.")
+            description = "Upper limit of domainWait for every job and class; 0s to 365d. A new cluster has 365d.")
     private Optional<String> maxDomainWait = Optional.empty();
 
     @Option(
