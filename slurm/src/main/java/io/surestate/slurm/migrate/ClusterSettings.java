@@ -116,7 +116,7 @@ final class ClusterSettings {
             entry.report(
                     key,
                     word,
-                    MAX_SWITCH_WAIT.matcher(word).matches()
+                    MAX_SWITCH_WAIT.matcher(word).lookingAt()
                             ? "It limits the wait as maxDomainWait, but --switches without a time waits at most 5 minutes. Export SBATCH_WAIT4SWITCH for another default; see use/placement.md."
                             : Advice.ofCluster(key));
         }
