@@ -44,6 +44,7 @@ public final class RecordedRequests {
             "name",
             "count",
             "min_count",
+            "keep_first_task",
             "target_count",
             "spares",
             "resources",

@@ -273,7 +273,7 @@ public final class FeatureLevels {
     /** The history of capacity records when the wall clock steps back. */
     public static final int CLOCK_STEP_ROWS = 12;
 
-    /** The deadline of a drain, a budget or a lost attestation stops an elastic gang whole if its first task must go. */
+    /** The deadline of a drain, a budget or a lost attestation stops a gang with {@code keepFirstTask} whole if that task must go. */
     public static final int FIRST_TASK_STAYS = 13;
 
     /** An elastic gang that fails or stalls soon after a preemption took some of its tasks is requeued as preempted. */

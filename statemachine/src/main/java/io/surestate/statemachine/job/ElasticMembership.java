@@ -17,6 +17,8 @@ import java.util.TreeMap;
 
 /** Removes tasks from an elastic gang that keeps running. */
 public final class ElasticMembership {
+    private static final String PREEMPTED = "preempted: ";
+
     private ElasticMembership() {}
 
     /** Returns whether the group can shrink, and stays at or above its minimum without this task. */
@@ -37,10 +39,10 @@ public final class ElasticMembership {
                         .noneMatch(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED);
     }
 
-    /** Returns whether one of these tasks is the first of an elastic group. The others meet there, and might not survive its end. */
-    public static boolean includeFirst(JobEntry entry, List<Task> tasks) {
+    /** Returns whether one of these tasks is the first of an elastic group that has {@code keepFirstTask}. */
+    public static boolean includeKeptFirst(JobEntry entry, List<Task> tasks) {
         return entry.job().getSpec().getGroupsList().stream()
-                .filter(GroupSize::elastic)
+                .filter(group -> GroupSize.elastic(group) && group.getKeepFirstTask())
                 .flatMap(group -> staying(entry, group).stream().limit(1))
                 .anyMatch(first -> tasks.stream()
                         .anyMatch(task -> task.getIndex() == first.getIndex()
@@ -49,12 +51,17 @@ public final class ElasticMembership {
 
     /** Stops a preempted task for good, and records that the gang may yet fail from its loss. */
     static void preempt(StateTransaction txn, Task task, String reason) {
-        leave(txn, task, reason);
+        leave(txn, task, Tasks.cut(PREEMPTED + reason));
         if (txn.hasLevel(FeatureLevels.FAILURE_AFTER_PREEMPTION)) {
             JobEdit edit = edit(txn, task);
             edit.status().setPreemptedUntilMillis(txn.timeMillis() + JobLimits.FAILURE_AFTER_PREEMPTION_MILLIS_MAX);
             edit.commit();
         }
+    }
+
+    /** Returns whether a preemption is taking this task from a gang that goes on. */
+    public static boolean leavesByPreemption(Task task) {
+        return task.getLeaving() && task.getReason().startsWith(PREEMPTED);
     }
 
     /** Stops a task for good; its gang goes on. */

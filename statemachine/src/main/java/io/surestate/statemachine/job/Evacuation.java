@@ -35,7 +35,7 @@ public final class Evacuation {
             return;
         }
         boolean mustRestart =
-                txn.hasLevel(FeatureLevels.FIRST_TASK_STAYS) && ElasticMembership.includeFirst(entry, tasks);
+                txn.hasLevel(FeatureLevels.FIRST_TASK_STAYS) && ElasticMembership.includeKeptFirst(entry, tasks);
         if (!(mustRestart ? swap(txn, tasks, reason) : shrinkOrUseSpares(txn, tasks, reason))) {
             whole(txn, uid, reason);
         }

@@ -172,7 +172,7 @@ public final class Gang {
             return;
         }
         if (ElasticMembership.canDoWithout(entry, task)) {
-            ElasticMembership.preempt(txn, task, Tasks.cut("preempted: " + reason));
+            ElasticMembership.preempt(txn, task, reason);
         } else {
             preempt(txn, entry.job(), reason);
         }

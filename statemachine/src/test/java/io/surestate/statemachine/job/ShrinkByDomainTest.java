@@ -185,9 +185,16 @@ class ShrinkByDomainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"13, n0, 0, ''", "13, n0, 1, ''", "13, n1, 0, 02", "12, n0, 0, 12"})
-    void theDeadlineOfADrainStopsTheGangWholeIfItsFirstTaskMustGo(int level, String node, int spares, String staying) {
-        group.setCount(3).setMinCount(1).setSpares(spares);
+    @CsvSource({
+        "13, true, n0, 0, ''",
+        "13, true, n0, 1, ''",
+        "13, true, n1, 0, 02",
+        "13, false, n0, 0, 12",
+        "12, false, n0, 0, 12"
+    })
+    void theDeadlineOfADrainStopsTheGangWholeIfAKeptFirstTaskMustGo(
+            int level, boolean keep, String node, int spares, String staying) {
+        group.setCount(3).setMinCount(1).setSpares(spares).setKeepFirstTask(keep);
         start(level, "aaaa");
         cluster.run(Commands.drain(node, 1_000));
         cluster.advance(1_000);

@@ -43,7 +43,8 @@ record ScriptedLog(TestCluster cluster) {
             }
             if (level >= FeatureLevels.FIRST_TASK_STAYS) {
                 log.useOnlyTwoNewRacks();
-                log.drainFirstTask();
+                log.drainFirstTask(true);
+                log.drainFirstTask(false);
                 log.failAfterPreemption();
                 log.breakSlice();
                 log.limitDomainWait();
@@ -61,8 +62,10 @@ record ScriptedLog(TestCluster cluster) {
         }
     }
 
-    private void drainFirstTask() {
-        String uid = startElastic(2, 0);
+    private void drainFirstTask(boolean keep) {
+        JobSpec.Builder spec = elastic(2, 0);
+        spec.getGroupsBuilder(0).setKeepFirstTask(keep);
+        String uid = start(spec);
         String node = cluster.task(uid, 0).getNode();
         cluster.run(Commands.drain(node, 1));
         cluster.advance(1);
@@ -72,7 +75,7 @@ record ScriptedLog(TestCluster cluster) {
     }
 
     private void failAfterPreemption() {
-        String uid = startElastic(2, 0);
+        String uid = start(elastic(2, 0));
         Task last = cluster.task(uid, 1);
         cluster.run(Plans.commit(GangPlacement.newBuilder().addEvictions(Plans.evict(allocationOf(last)))));
         cluster.report(last, TaskState.TASK_STATE_CANCELLED);
@@ -81,7 +84,7 @@ record ScriptedLog(TestCluster cluster) {
     }
 
     private void breakSlice() {
-        String uid = startElastic(4, 2);
+        String uid = start(elastic(4, 2));
         cluster.loseNode(cluster.task(uid, 3).getNode());
         cluster.advance(JobLimits.BROKEN_SLICE_WAIT_MILLIS);
         Envelope.Builder reconcile = Envelope.newBuilder();
@@ -95,8 +98,8 @@ record ScriptedLog(TestCluster cluster) {
         cluster.run(RandomResources.put(settings.build()));
     }
 
-    /** Starts a gang that needs half of its tasks. Each has a node of its own. */
-    private String startElastic(int tasks, int sliceTasks) {
+    /** Returns a gang that needs half of its tasks. Each has a node of its own. */
+    private static JobSpec.Builder elastic(int tasks, int sliceTasks) {
         JobSpec.Builder spec = Commands.gang(tasks, Commands.CORES * 1_000L, 100)
                 .setScheduler(Names.SCHEDULER_DEFAULT)
                 .setOnLeaseEnd(LeaseEnd.LEASE_END_STOP);
@@ -107,16 +110,21 @@ record ScriptedLog(TestCluster cluster) {
                     .setSliceTasks(sliceTasks)
                     .setSliceLevel("rack");
         }
+        return spec;
+    }
+
+    private String start(JobSpec.Builder spec) {
         String uid = cluster.start("elastic", spec.build()).getUid();
         cluster.reportAll(uid, TaskState.TASK_STATE_RUNNING);
         return uid;
     }
 
     private void cancel(String uid) {
-        cluster.tasks(uid).stream()
+        cluster.run(Commands.cancel(uid));
+        cluster.state().job(uid).stream()
+                .flatMap(entry -> entry.tasks().stream())
                 .filter(task -> task.getState() == TaskState.TASK_STATE_STOPPING)
                 .forEach(task -> cluster.report(task, TaskState.TASK_STATE_CANCELLED));
-        cluster.run(Commands.cancel(uid));
     }
 
     private void succeedWhileEvicted(boolean noRequeue) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Checks that only a scheduler's plan takes the first task or the rest of a broken slice from an elastic gang that runs on. It looks at
+ * Checks that only a scheduler's plan takes a kept first task or the rest of a broken slice from an elastic gang that runs on. It looks at
  * the first group of each job. Not thread-safe.
  */
 public final class ElasticRules {
@@ -33,8 +33,8 @@ public final class ElasticRules {
 
     /** Holds a job's first group and the node of each of its members, by index. */
     private record ElasticGang(TaskGroup group, NavigableMap<Integer, String> nodes) {
-        boolean beginsWith(Task task) {
-            return !nodes.isEmpty() && nodes.firstKey() == task.getIndex();
+        boolean keeps(Task task) {
+            return group.getKeepFirstTask() && !nodes.isEmpty() && nodes.firstKey() == task.getIndex();
         }
 
         boolean couldSpareFirstNodeOf(String reason) {
@@ -104,7 +104,7 @@ public final class ElasticRules {
             gang.nodes().put(task.getIndex(), task.getNode());
             return Optional.empty();
         }
-        boolean first = gang.beginsWith(task);
+        boolean first = gang.keeps(task);
         boolean leaves = gang.nodes().remove(task.getIndex()) != null && task.getLeaving();
         boolean withSlice = leaves && task.getReason().contains(BrokenSlices.REASON);
         if (withSlice) {

@@ -55,7 +55,8 @@ final class SimElasticSlices {
                 .setPriority(PRIORITY)
                 .getGroupsBuilder(0)
                 .setCount(TASKS)
-                .setMinCount(TASKS / 2);
+                .setMinCount(TASKS / 2)
+                .setKeepFirstTask(true);
         world.client().submit(SimJobs.waitingForDomain(SimJobs.sliced(gang.build())), job -> disturb(job.getUid()));
     }
 

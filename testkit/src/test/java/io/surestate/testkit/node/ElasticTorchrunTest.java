@@ -81,9 +81,9 @@ class ElasticTorchrunTest {
         Path file = Files.writeString(directory.resolve("job.yaml"), """
                 name: %s
                 retry: {maxAttempts: 1}
-                checkpoint: {interval: 1h, signal: SIGUSR1, grace: 10m, where: '%s'}
+                checkpoint: {interval: 1h, signal: SIGUSR1, grace: 10m, beforeShrink: true, where: '%s'}
                 groups:
-                - {name: main, count: 2, minCount: 1, resources: {cpu: 1, memory: 2Gi}, command: [sh, '%s', '%s', '%d', '%s', '%s']}
+                - {name: main, count: 2, minCount: 1, keepFirstTask: true, resources: {cpu: 1, memory: 2Gi}, command: [sh, '%s', '%s', '%d', '%s', '%s']}
                 """.formatted(
                         name,
                         directory,

@@ -212,7 +212,8 @@ public final class MigrationLoop implements Controller {
             return false;
         }
         JobEntry after = trial.state().job(gang.jobUid()).orElseThrow();
-        boolean losesFirstTask = after.state() == JobState.RUNNING && ElasticMembership.includeFirst(entry, leaving);
+        boolean losesFirstTask =
+                after.state() == JobState.RUNNING && ElasticMembership.includeKeptFirst(entry, leaving);
         return !losesFirstTask && !BrokenSlices.leaveTooFew(after);
     }
 

@@ -354,12 +354,12 @@ class MigrationLoopTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, JOB_PHASE_RESTARTING", "1, JOB_PHASE_RUNNING"})
-    void aDrainRestartsAnElasticGangOnlyForItsFirstTask(int rank, JobPhase phase) {
+    @CsvSource({"true, 0, JOB_PHASE_RESTARTING", "true, 1, JOB_PHASE_RUNNING", "false, 0, JOB_PHASE_RUNNING"})
+    void aDrainRestartsAnElasticGangOnlyForAFirstTaskThatItKeeps(boolean keep, int rank, JobPhase phase) {
         join("n1", 1);
         join("n2", 1);
         Job.Builder job = LoneServer.job("train", 2, 1_000).toBuilder();
-        job.getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
+        job.getSpecBuilder().getGroupsBuilder(0).setMinCount(1).setKeepFirstTask(keep);
         server.submit(job.build());
         server.advance(200);
 

@@ -2,18 +2,19 @@ package io.surestate.server.subsystem.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** An elastic gang with a checkpoint signal has one task on each of two nodes. */
@@ -22,8 +23,7 @@ class CheckpointRequestsTest {
     private final Map<String, DesiredTask> sent = new HashMap<>();
     private List<Task> tasks = List.of();
 
-    @BeforeEach
-    void start() {
+    private void start(boolean beforeShrink) {
         for (String node : List.of("n1", "n2")) {
             server.core().agents().hello(recorder(node), LoneServer.hello(node, "i", 1));
         }
@@ -33,6 +33,7 @@ class CheckpointRequestsTest {
         job.getSpecBuilder()
                 .getCheckpointBuilder()
                 .setIntervalMillis(3_600_000)
+                .setBeforeShrink(beforeShrink)
                 .setSignal(CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1);
         server.submit(job.build());
         server.advance(200);
@@ -70,8 +71,39 @@ class CheckpointRequestsTest {
     }
 
     @Test
-    void allTasksAreAskedWhenOneLeaves() {
+    void aResizeAsksNobodyByDefault() {
+        start(false);
         shrink();
+        assertThat(sentTo(1).getStop()).isTrue();
+        assertThat(sentTo(1).getCheckpointFirst()).isFalse();
+        assertThat(sent.values()).extracting(DesiredTask::getCheckpointRequest).containsOnly(0L);
+    }
+
+    @Test
+    void aResizeAsksAllTasksIfTheJobWantsThat() {
+        start(true);
+        shrink();
+        assertAllAreAsked();
+    }
+
+    @Test
+    void aPreemptionAlwaysAsksAllTasks() {
+        start(false);
+        Task last = tasks.get(1);
+        Envelope.Builder command = Envelope.newBuilder();
+        command.getCommitPlanBuilder()
+                .getPlanBuilder()
+                .setScheduler(Names.SCHEDULER_DEFAULT)
+                .addGangsBuilder()
+                .addAllEvictions(JobFacts.evictions(
+                        server.state().allocation(last.getNode(), last.getAllocationId()).stream()
+                                .toList(),
+                        "for a reservation"));
+        propose(command);
+        assertAllAreAsked();
+    }
+
+    private void assertAllAreAsked() {
         assertThat(sentTo(0).getStop()).isFalse();
         assertThat(sentTo(1).getStop()).isTrue();
         assertThat(sentTo(1).getCheckpointFirst()).isTrue();
@@ -82,6 +114,7 @@ class CheckpointRequestsTest {
 
     @Test
     void aCancellationEndsTheWaitOfALeavingTask() {
+        start(true);
         shrink();
         Envelope.Builder command = Envelope.newBuilder();
         command.getCancelJobBuilder().setTenant("default").setJob("train");
