@@ -147,8 +147,8 @@ public final class ServerAssembly implements AutoCloseable {
         NodeSubsystem nodes = new NodeSubsystem(
                 server, core.agents(), core.migration()::reason, access.jobTokenKeys(), discovery.agents());
         DivergenceMonitor divergence = replication.divergenceMonitor();
-        MonitoringSubsystem monitoring =
-                new MonitoringSubsystem(server, replication.metrics(stateBytesMax), core.scheduling()::topology);
+        MonitoringSubsystem monitoring = new MonitoringSubsystem(
+                server, replication.metrics(stateBytesMax), core.schedulerCounters(), core.scheduling()::topology);
         PredictionSubsystem prediction = new PredictionSubsystem(server, core.finishedJobs(), core.historyReader());
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
@@ -205,7 +205,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new DivergenceSubsystem(server, divergence),
                 discovery,
                 monitoring,
-                new DiagnosticsSubsystem(server, () -> ConfigFile.write(config)),
+                new DiagnosticsSubsystem(server, core.schedulerCounters()::read, () -> ConfigFile.write(config)),
                 access);
 
         subsystems.forEach(subsystem -> subsystem.controllers().forEach(core.controllers()::add));

@@ -82,6 +82,7 @@ public final class ServerCore {
     private final SchedulingLoop scheduling;
     private final MigrationLoop migration;
     private final ControllerManager controllers;
+    private final SchedulerCounters counters;
     private final FinishedJobs finishedJobs = new FinishedJobs();
     private final List<ApplyListeners> listeners = new CopyOnWriteArrayList<>();
     private final Executor historyReader;
@@ -93,7 +94,7 @@ public final class ServerCore {
         ChangedNodes changedNodes = new ChangedNodes();
         ChangedJobs jobsToReconcile = new ChangedJobs();
         ChangedJobs jobsToSchedule = new ChangedJobs();
-        SchedulerCounters counters = new SchedulerCounters();
+        counters = new SchedulerCounters(at.monotonicNanos());
         watchFeed = new WatchFeed(at.memory().watchedChanges());
         listeners.addAll(List.of(
                 watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, counters, finishedJobs, at.applied()));
@@ -194,6 +195,10 @@ public final class ServerCore {
 
     public MigrationLoop migration() {
         return migration;
+    }
+
+    public SchedulerCounters schedulerCounters() {
+        return counters;
     }
 
     public FinishedJobs finishedJobs() {

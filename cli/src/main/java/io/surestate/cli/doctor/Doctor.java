@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** Checks a cluster ({@code ssctl doctor}). */
 @Command(
         description =
-                "Check the cluster's quorum, versions, clocks, certificates, disks, backups, the nodes that jobs fail on and who can raise a priority, and say what to do.",
+                "Check the cluster's quorum, versions, clocks, certificates, disks, backups, scheduler, the nodes that jobs fail on and who can raise a priority, and say what to do.",
         footer = {
             "",
             "It needs the role operator or admin, and works without a quorum. It exits with 1 if it finds an ERROR.",
@@ -54,6 +54,7 @@ public final class Doctor extends ClusterCommand {
         List<Finding> findings = Stream.of(
                         ClusterChecks.of(seen),
                         ServerChecks.of(seen),
+                        SchedulerChecks.of(seen),
                         FailureChecks.of(session, seen),
                         PriorityChecks.of(session, seen))
                 .flatMap(List::stream)

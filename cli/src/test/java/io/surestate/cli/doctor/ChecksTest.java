@@ -62,7 +62,8 @@ class ChecksTest {
                 List.of(Node.newBuilder().setName("n").setStatus(node).build()),
                 0,
                 Map.of("n", nodeLeadMillis));
-        return Stream.concat(ClusterChecks.of(seen).stream(), ServerChecks.of(seen).stream())
+        return Stream.of(ClusterChecks.of(seen), ServerChecks.of(seen), SchedulerChecks.of(seen))
+                .flatMap(List::stream)
                 .filter(finding ->
                         finding.level() != Finding.Level.OK && !finding.advice().isEmpty())
                 .map(finding -> finding.level() + " " + finding.check())
@@ -80,6 +81,21 @@ class ChecksTest {
     static Stream<Arguments> faults() {
         return Stream.of(
                 fault("", test -> {}),
+                fault(
+                        "",
+                        test -> test.last
+                                .getSchedulerBuilder()
+                                .setLongestPassMicros(9_000_000)
+                                .setRunningPassMicros(2_000_000)),
+                fault(
+                        "WARNING scheduler",
+                        test -> test.last.getSchedulerBuilder().setLongestRecentPassMicros(3_000_000)),
+                fault(
+                        "WARNING scheduler",
+                        test -> test.last.getSchedulerBuilder().setRunningPassMicros(3_000_000)),
+                fault(
+                        "WARNING scheduler",
+                        test -> test.last.getSchedulerBuilder().setJobsSetAside(1)),
                 fault("WARNING clocks", test -> test.nodeLeadMillis = -DAY / 12),
                 fault("WARNING certificates", test -> expires(test.last, "attestation", -400)),
                 fault("WARNING certificates", test -> expires(test.last, "evidence", 13)),

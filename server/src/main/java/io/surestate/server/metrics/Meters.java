@@ -25,10 +25,10 @@ import java.util.stream.LongStream;
 
 /** The server's Micrometer registry, and the sources that are read at each scrape. Thread-safe. */
 public final class Meters implements ApplyListeners, AutoCloseable {
-    private static final Duration[] LATENCY_BUCKETS = LongStream.of(
+    private static final List<Duration> LATENCY_BUCKETS = LongStream.of(
                     1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
             .mapToObj(Duration::ofMillis)
-            .toArray(Duration[]::new);
+            .toList();
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Consumer<Samples>> sources = new CopyOnWriteArrayList<>();
@@ -68,10 +68,15 @@ public final class Meters implements ApplyListeners, AutoCloseable {
 
     /** Returns what records nanoseconds in the series. */
     public LongConsumer histogram(Metric metric, String... labelValues) {
+        return histogram(metric, LATENCY_BUCKETS, labelValues);
+    }
+
+    /** Returns what records nanoseconds in a series with these upper bounds of buckets. */
+    public LongConsumer histogram(Metric metric, List<Duration> buckets, String... labelValues) {
         Timer timer = Timer.builder(metric.metricName())
                 .description(metric.description())
                 .tags(tags(metric, labelValues))
-                .serviceLevelObjectives(LATENCY_BUCKETS)
+                .serviceLevelObjectives(buckets.toArray(Duration[]::new))
                 .register(registry);
         return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
     }

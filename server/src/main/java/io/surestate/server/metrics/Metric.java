@@ -64,6 +64,30 @@ public enum Metric {
     JOBS_PENDING(Type.GAUGE, "jobs_pending", "Jobs that wait to be placed"),
     JOBS_RUNNING(Type.GAUGE, "jobs_running", "Running jobs"),
     JOBS_STOPPING(Type.GAUGE, "jobs_stopping", "Jobs that are being stopped"),
+    SCHEDULER_PASS_DURATION(
+            Type.HISTOGRAM, "scheduler_pass_duration_seconds", "Time of a pass of the built-in scheduler"),
+    SCHEDULER_RUNNING_PASS(
+            Type.GAUGE, "scheduler_running_pass_seconds", "Time since the present pass began; 0 = none runs"),
+    SCHEDULER_JOBS_EXAMINED(Type.COUNTER, "scheduler_jobs_examined_total", "Jobs that passes have examined"),
+    SCHEDULER_SEARCHES(Type.COUNTER, "scheduler_searches_total", "Searches for nodes that passes have made"),
+    SCHEDULER_PASSES_CUT_SHORT(
+            Type.COUNTER,
+            "scheduler_passes_cut_short_total",
+            "Passes that a deadline or a budget of searches ended early"),
+    SCHEDULER_JOBS_SET_ASIDE(
+            Type.GAUGE, "scheduler_jobs_set_aside", "Jobs that the scheduler leaves out because a pass failed on them"),
+    SCHEDULER_STARTS(
+            Type.COUNTER,
+            "scheduler_starts_total",
+            "Attempts of jobs that got their resources, from any scheduler, while this server led"),
+    SCHEDULER_PREEMPTIONS(
+            Type.COUNTER,
+            "scheduler_preemptions_total",
+            "Preemptions that stopped a job or took tasks from it while this server led"),
+    SCHEDULER_WAIT(
+            Type.HISTOGRAM,
+            "scheduler_wait_seconds",
+            "Time from when a job waited only for resources until it got them. An element of an array counts from when it became a job"),
     TASKS(Type.GAUGE, "tasks", "Tasks of live jobs"),
     NODES(Type.GAUGE, "nodes", "Registered nodes"),
     ALLOCATIONS(Type.GAUGE, "allocations", "Live allocations"),

@@ -45,6 +45,7 @@ public record SchedulerReport(SchedulerStatistics counted, GetStatusResponse sta
                         "\tMax cycle:    " + counted.getLongestPassMicros(),
                         "\tTotal cycles: " + counted.getPasses(),
                         "\tMean cycle:   " + meanMicros(),
+                        "\tMean depth cycle:  " + meanDepth(),
                         "\tCycles per minute: " + passesPerMinute())
                 .collect(Collectors.joining("\n", "", "\n"));
     }
@@ -68,6 +69,7 @@ public record SchedulerReport(SchedulerStatistics counted, GetStatusResponse sta
                 .put("statistics/schedule_cycle_sum", counted.getTotalPassMicros())
                 .put("statistics/schedule_cycle_total", counted.getPasses())
                 .put("statistics/schedule_cycle_mean", meanMicros())
+                .put("statistics/schedule_cycle_mean_depth", meanDepth())
                 .put("statistics/schedule_cycle_per_minute", passesPerMinute());
     }
 
@@ -78,6 +80,10 @@ public record SchedulerReport(SchedulerStatistics counted, GetStatusResponse sta
 
     private long meanMicros() {
         return counted.getTotalPassMicros() / Math.max(1, counted.getPasses());
+    }
+
+    private long meanDepth() {
+        return counted.getTotalPassJobs() / Math.max(1, counted.getPasses());
     }
 
     private long passesPerMinute() {

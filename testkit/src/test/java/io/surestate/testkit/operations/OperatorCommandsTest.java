@@ -59,7 +59,8 @@ class OperatorCommandsTest {
             Path file = directory.resolve("support.zip");
 
             assertThat(cluster.ssctl(operator, "doctor --bundle " + file).out())
-                    .contains("3 of 3 servers answer; 1 may fail");
+                    .contains("3 of 3 servers answer; 1 may fail")
+                    .containsOnlyOnce("  scheduler  ");
 
             assertThat(cluster.ssctl(operator, "doctor --bundle " + file).err()).contains("a new file");
             try (ZipFile zip = new ZipFile(file.toFile())) {

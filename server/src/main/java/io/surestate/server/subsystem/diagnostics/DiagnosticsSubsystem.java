@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.diagnostics;
 
 import io.grpc.BindableService;
+import io.surestate.api.v1.SchedulerStatistics;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import java.util.List;
@@ -14,10 +15,11 @@ public final class DiagnosticsSubsystem implements Subsystem {
     private final DiagnosticsService service;
 
     /** @param configuration the effective one, as YAML */
-    public DiagnosticsSubsystem(ServerContext server, Supplier<String> configuration) {
+    public DiagnosticsSubsystem(
+            ServerContext server, Supplier<SchedulerStatistics> scheduler, Supplier<String> configuration) {
         service = new DiagnosticsService(
                 server,
-                new SelfReport(server.serverId(), server.meters(), log::text, configuration),
+                new SelfReport(server.serverId(), server.meters(), scheduler, log::text, configuration),
                 server.threads().worker("surestate-diagnostics", WAITING_MAX));
         log.attach();
     }

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.diagnostics;
 import com.google.protobuf.ByteString;
 import io.surestate.api.Redaction;
 import io.surestate.api.v1.DiagnosticFile;
+import io.surestate.api.v1.SchedulerStatistics;
 import io.surestate.api.v1.ServerDiagnostics;
 import io.surestate.server.metrics.Meters;
 import io.surestate.server.metrics.Metric;
@@ -17,7 +18,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What one server reports about itself. The facts are those of its metrics, so that doctor and alerts agree. May wait for the disk. */
-record SelfReport(String serverId, Meters meters, Supplier<String> log, Supplier<String> configuration) {
+record SelfReport(
+        String serverId,
+        Meters meters,
+        Supplier<SchedulerStatistics> scheduler,
+        Supplier<String> log,
+        Supplier<String> configuration) {
     private static final int FILE_BYTES_MAX = 768 << 10;
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -45,6 +51,9 @@ record SelfReport(String serverId, Meters meters, Supplier<String> log, Supplier
                 .setKind(labels.get(0))
                 .setName(labels.get(1))
                 .setExpiresMillis(Math.round(seconds * MILLIS_PER_SECOND)));
+        if (now.value(Metric.LEADER) > 0) {
+            report.setScheduler(scheduler.get());
+        }
         if (withFiles) {
             report.addFiles(file("log.txt", log.get()))
                     .addFiles(file("threads.txt", threads()))

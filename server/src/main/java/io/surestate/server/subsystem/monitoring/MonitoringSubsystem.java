@@ -4,17 +4,22 @@ import io.surestate.api.v1.TopologySummary;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.scheduling.SchedulerCounters;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Exports the metrics of this replica and, while it leads, of the cluster. Nothing is computed between scrapes. */
+/** Exports the metrics of this replica and, while it leads, of the cluster. The state is read only at a scrape. */
 public record MonitoringSubsystem(
-        ServerContext server, ReplicaMetrics replica, Function<ClusterState, TopologySummary> topology)
+        ServerContext server,
+        ReplicaMetrics replica,
+        SchedulerCounters scheduler,
+        Function<ClusterState, TopologySummary> topology)
         implements Subsystem {
     @Override
     public void start() {
         server.meters().collect(replica::sample);
+        SchedulerMetrics.export(server.meters(), scheduler, this::leads);
         server.meters().collect(samples -> {
             if (leads()) {
                 Set<String> reachable = server.log().reachable();
