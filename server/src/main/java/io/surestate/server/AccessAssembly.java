@@ -78,8 +78,10 @@ final class AccessAssembly implements Subsystem {
     @Override
     public void start() {
         control.ifPresent(access -> {
-            timers.scheduleWithFixedDelay(access::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
-            timers.scheduleWithFixedDelay(auditLog::flush, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            timers.scheduleWithFixedDelay(
+                    server.threads().fatalOnFailure(access::poll), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            timers.scheduleWithFixedDelay(
+                    server.threads().fatalOnFailure(auditLog::flush), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
         });
     }
 

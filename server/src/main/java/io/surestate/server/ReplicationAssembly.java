@@ -85,6 +85,8 @@ final class ReplicationAssembly implements AutoCloseable {
                         System::nanoTime,
                         threads::onLeaderLoop,
                         threads.timers("surestate-history", 1),
+                        threads.timers("surestate-scheduler", 1),
+                        threads.timers("surestate-migration", 1),
                         snapshot -> phases.loading(() -> stateDirectory.open(snapshot)),
                         memory,
                         meters,
@@ -111,7 +113,7 @@ final class ReplicationAssembly implements AutoCloseable {
         membership = new MembershipMonitor(servers, dataDir::voted, threads::fault);
         leaderMonitor = new LeaderMonitor(
                 config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());
-        applyThread = new ApplyThread(core.applyLoop(), this::recordCommitIndex);
+        applyThread = new ApplyThread(core.applyLoop(), threads.fatalOnFailure(this::recordCommitIndex));
         core.applyLoop().afterApply(this::pollControllersSoon);
         core.applyLoop()
                 .afterApply(entries -> phases.applied(entries, views.newest().term()));

@@ -213,6 +213,12 @@ public final class ServerAssembly implements AutoCloseable {
                 .busyNanos()
                 .forEach((name, nanos) -> meters.collect(
                         samples -> samples.add(Metric.CONTROLLER_TIME, nanos.getAsLong() / NANOS_PER_SECOND, name)));
+        core.controllers()
+                .planners()
+                .forEach(planner -> meters.collect(samples -> {
+                    samples.add(Metric.PLANNER_TIME, planner.busyNanos() / NANOS_PER_SECOND, planner.name());
+                    samples.add(Metric.PLANNER_FAILURES, planner.failures(), planner.name());
+                }));
         meters.collect(samples -> TlsMetrics.sampleAuthorityFiles(authorityFiles(config), samples));
         buildTransport = () -> new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
         if (first != FirstStart.REFUSED) {

@@ -7,6 +7,7 @@ import io.surestate.server.controller.ClusterInit;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.controller.ControllerManager;
 import io.surestate.server.controller.Deadlines;
+import io.surestate.server.controller.Planner;
 import io.surestate.server.controller.Proposals;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.ApplyListeners;
@@ -52,6 +53,8 @@ public final class ServerCore {
      * @param monotonicNanos a clock that only goes forward
      * @param leaderLoop runs one thing at a time, in order
      * @param historyReader runs what may wait for the disk on behalf of the leader
+     * @param schedulerWorker runs the passes of the scheduler, one at a time
+     * @param migrationWorker searches places for gangs that must move, one at a time
      * @param engineOpener opens the state from a snapshot directory, or empty
      * @param memory how many bytes its parts may keep
      * @param applied sees every applied entry, beside the core's own parts
@@ -65,6 +68,8 @@ public final class ServerCore {
             LongSupplier monotonicNanos,
             Executor leaderLoop,
             Executor historyReader,
+            Executor schedulerWorker,
+            Executor migrationWorker,
             Function<Optional<Path>, StateEngine> engineOpener,
             MemoryLimits memory,
             ApplyListeners applied,
@@ -116,15 +121,23 @@ public final class ServerCore {
                 readIndex,
                 log::currentTerm,
                 at.leaderLoop(),
-                at.monotonicNanos());
+                at.monotonicNanos(),
+                at.onFault());
         agents = new AgentHub(
                 leading,
                 changedNodes,
                 () -> at.notLeader().apply(log),
                 at.self(),
                 at.memory().desiredStates());
-        scheduling = new SchedulingLoop(leading, jobsToSchedule, counters, at.historyReader(), agents.telemetry());
-        migration = new MigrationLoop(leading, DefaultScheduler.probing(), scheduling, agents.telemetry());
+        scheduling = new SchedulingLoop(
+                leading,
+                new Planner(SchedulingLoop.class.getSimpleName(), leading, at.schedulerWorker()),
+                jobsToSchedule,
+                counters,
+                at.historyReader(),
+                agents.telemetry());
+        migration = new MigrationLoop(
+                leading, DefaultScheduler.probing(), scheduling, agents.telemetry(), at.migrationWorker());
         controllers = new ControllerManager(
                 leading,
                 List.of(
@@ -140,8 +153,7 @@ public final class ServerCore {
                         scheduling,
                         migration,
                         new Deadlines(leading, commit),
-                        new HistoryRetention(leading, at.historyReader())),
-                at.onFault());
+                        new HistoryRetention(leading, at.historyReader())));
         applyLoop.onLeadership(leadership -> clock.lead(leadership.leading()));
         applyLoop.onLeadership(controllers::leadershipChanged);
     }

@@ -480,8 +480,7 @@ public final class ClusterQueue {
 
     /** Lists the first {@code limit} of the selected jobs. */
     public QueueSnapshot snapshot(Predicate<Job> selected, int limit) {
-        return new SnapshotBuilder(tracker, pending, waits::reason, timestamp())
-                .build(now, history, head, selected, limit);
+        return new SnapshotBuilder(tracker, pending, timestamp()).build(now, history, head, selected, limit);
     }
 
     /** Takes a {@link #snapshot} in which the only selected job is one that has not been submitted. */

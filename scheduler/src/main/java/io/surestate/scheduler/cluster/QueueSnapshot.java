@@ -47,7 +47,7 @@ public record QueueSnapshot(
      *     prediction, or if the job does not fit the empty cluster
      * @param excluded nodes on which it has failed, and that it waits to avoid
      */
-    public record Position(Job job, int position, double workAhead, String reason, Set<String> excluded) {}
+    public record Position(Job job, int position, double workAhead, Set<String> excluded) {}
 
     /** Returns the same queue on a later state. */
     public QueueSnapshot withState(ClusterState later) {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -24,7 +23,6 @@ import java.util.function.Predicate;
 final class SnapshotBuilder {
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final Function<String, Optional<String>> reasons;
     private final long now;
     private final List<QueueSnapshot.Position> first = new ArrayList<>();
     private final List<QueueSnapshot.Position> firstSelected = new ArrayList<>();
@@ -34,10 +32,9 @@ final class SnapshotBuilder {
     private double workAhead;
 
     /** @param now a timestamp */
-    SnapshotBuilder(UsageTracker tracker, PendingJobs pending, Function<String, Optional<String>> reasons, long now) {
+    SnapshotBuilder(UsageTracker tracker, PendingJobs pending, long now) {
         this.tracker = tracker;
         this.pending = pending;
-        this.reasons = reasons;
         this.now = now;
     }
 
@@ -100,10 +97,6 @@ final class SnapshotBuilder {
     private QueueSnapshot.Position position(PendingJobs.Entry entry, boolean feasible) {
         Job job = entry.job();
         return new QueueSnapshot.Position(
-                job,
-                queuePosition,
-                feasible ? workAhead : Double.POSITIVE_INFINITY,
-                reasons.apply(job.getUid()).orElse(""),
-                entry.requests().excluded);
+                job, queuePosition, feasible ? workAhead : Double.POSITIVE_INFINITY, entry.requests().excluded);
     }
 }

@@ -5,6 +5,7 @@ import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.replication.log.ReadIndexRounds;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
  * @param currentTerm is the term of this server at this very moment
  * @param loop runs one thing at a time, in order
  * @param monotonicNanos measures silence and waiting on this server
+ * @param onFault called when this server has a fatal error
  */
 public record ControllerContext(
         Views views,
@@ -25,7 +27,8 @@ public record ControllerContext(
         ReadIndexRounds readIndex,
         LongSupplier currentTerm,
         Executor loop,
-        LongSupplier monotonicNanos) {
+        LongSupplier monotonicNanos,
+        Consumer<Throwable> onFault) {
     /** Completes once a quorum has confirmed, after this call, that this server still leads in the term, and fails otherwise. */
     public CompletableFuture<Void> confirmLeadership(long term) {
         return ReadIndexRounds.confirmLeadership(readIndex.next(), term, currentTerm);

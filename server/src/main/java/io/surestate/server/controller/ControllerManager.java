@@ -34,15 +34,19 @@ public final class ControllerManager {
     /** The barrier could not be confirmed; to be tried again at the next poll. */
     private boolean barrierFailed;
 
-    private record Timed(Controller controller, AtomicLong nanos) {}
+    private record Timed(Controller controller, AtomicLong nanos) {
+        long busyNanos() {
+            return nanos.get() + controller.planner().map(Planner::busyNanos).orElse(0L);
+        }
+    }
 
     /** Controllers begin in the given order. A controller that fails to begin is a fault: this server must not stay leader. */
-    public ControllerManager(ControllerContext context, List<Controller> controllers, Consumer<Throwable> onFault) {
+    public ControllerManager(ControllerContext context, List<Controller> controllers) {
         this.loop = context.loop();
         this.readIndex = context.readIndex();
         this.views = context.views();
         this.monotonicNanos = context.monotonicNanos();
-        this.onFault = onFault;
+        this.onFault = context.onFault();
         controllers.forEach(this::add);
     }
 
@@ -51,11 +55,17 @@ public final class ControllerManager {
         controllers.add(new Timed(controller, new AtomicLong()));
     }
 
-    /** The time that each controller has spent in {@link Controller#poll}, by its name; for any thread. */
+    /** The time that each controller has spent in {@link Controller#poll} and in its planner, by its name; for any thread. */
     public Map<String, LongSupplier> busyNanos() {
         Map<String, LongSupplier> times = new LinkedHashMap<>();
-        controllers.forEach(timed -> times.put(timed.controller().name(), timed.nanos()::get));
+        controllers.forEach(timed -> times.put(timed.controller().name(), timed::busyNanos));
         return times;
+    }
+
+    public List<Planner> planners() {
+        return controllers.stream()
+                .flatMap(timed -> timed.controller().planner().stream())
+                .toList();
     }
 
     public void leadershipChanged(Leadership leadership) {
@@ -101,18 +111,16 @@ public final class ControllerManager {
         readIndex
                 .next()
                 .thenCompose(views::atLeast)
-                .whenCompleteAsync(
-                        (view, failure) -> {
-                            if (!mine.equals(current)) {
-                                return;
-                            }
-                            if (failure == null) {
-                                begin(mine.term());
-                            } else {
-                                barrierFailed = true;
-                            }
-                        },
-                        loop);
+                .whenComplete((view, failure) -> loop.execute(() -> {
+                    if (!mine.equals(current)) {
+                        return;
+                    }
+                    if (failure == null) {
+                        begin(mine.term());
+                    } else {
+                        barrierFailed = true;
+                    }
+                }));
     }
 
     private void begin(long term) {

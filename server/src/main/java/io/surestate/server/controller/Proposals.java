@@ -42,13 +42,7 @@ public final class Proposals {
         commit.submit(command.setRequiredTerm(proposedIn)
                         .setPrincipal(Roles.LEADER)
                         .build())
-                .whenCompleteAsync(
-                        (outcome, failure) -> {
-                            if (proposedIn == term) {
-                                answer.accept(outcome, failure);
-                            }
-                        },
-                        loop);
+                .whenComplete((outcome, failure) -> onLoop(proposedIn, () -> answer.accept(outcome, failure)));
     }
 
     /** Runs the work on the leader loop if that term still lasts. Any thread may call this. */

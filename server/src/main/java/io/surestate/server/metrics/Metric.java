@@ -59,8 +59,14 @@ public enum Metric {
     CONTROLLER_TIME(
             Type.COUNTER,
             "controller_seconds_total",
-            "Time that each controller has spent on the leader loop",
+            "Time that each controller has spent on the leader loop and in its planner",
             "controller"),
+    PLANNER_TIME(
+            Type.COUNTER,
+            "planner_seconds_total",
+            "Time that each controller has spent in its planner, off the leader loop",
+            "planner"),
+    PLANNER_FAILURES(Type.COUNTER, "planner_failures_total", "Runs of a planner that threw an exception", "planner"),
     JOBS_PENDING(Type.GAUGE, "jobs_pending", "Jobs that wait to be placed"),
     JOBS_RUNNING(Type.GAUGE, "jobs_running", "Running jobs"),
     JOBS_STOPPING(Type.GAUGE, "jobs_stopping", "Jobs that are being stopped"),

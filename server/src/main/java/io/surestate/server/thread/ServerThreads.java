@@ -44,9 +44,9 @@ public final class ServerThreads implements AutoCloseable {
         return requests;
     }
 
-    /** A pool for slow or periodic work. Its threads start with its first task. */
+    /** A pool for slow or periodic work, in which a periodic task that throws is fatal. Its threads start with its first task. */
     public ScheduledExecutorService timers(String name, int threads) {
-        ScheduledExecutorService pool = Executors.newScheduledThreadPool(threads, named(name));
+        ScheduledExecutorService pool = new Timers(threads, named(name), this::fault);
         background.add(pool);
         return pool;
     }
@@ -81,18 +81,23 @@ public final class ServerThreads implements AutoCloseable {
     /** A bug in this work is fatal, so that another server takes over. */
     public void onLeaderLoop(Runnable work) {
         try {
-            leaderLoop.execute(() -> {
-                try {
-                    work.run();
-                } catch (RuntimeException defect) {
-                    fault(defect);
-                }
-            });
+            leaderLoop.execute(fatalOnFailure(work));
         } catch (RejectedExecutionException alreadyStopped) {
             if (!stopping) {
                 throw alreadyStopped;
             }
         }
+    }
+
+    /** Wraps work without which this server must not go on. */
+    public Runnable fatalOnFailure(Runnable work) {
+        return () -> {
+            try {
+                work.run();
+            } catch (Throwable defect) {
+                fault(defect);
+            }
+        };
     }
 
     /** Reports a fatal error, unless the server is shutting down. */

@@ -38,9 +38,8 @@ class ControllerManagerTest {
                 new GroupCommit(log, clock, ClusterMeta.newBuilder().setClusterId("c")::build, Long.MAX_VALUE),
                 Runnable::run);
         return new ControllerManager(
-                new ControllerContext(views, clock, proposals, rounds, () -> 1, Runnable::run, () -> 0),
-                List.of(all),
-                faults::add);
+                new ControllerContext(views, clock, proposals, rounds, () -> 1, Runnable::run, () -> 0, faults::add),
+                List.of(all));
     }
 
     private final class Told implements Controller {

@@ -151,6 +151,8 @@ final class SimServer {
                 () -> monotonic.countedNanos(world.events().nowMillis()) + skewNanos,
                 loop,
                 loop,
+                loop,
+                loop,
                 this::open,
                 MemoryLimits.ofHeap(HEAP_BYTES),
                 seen(),

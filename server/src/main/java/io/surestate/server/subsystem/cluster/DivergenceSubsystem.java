@@ -19,15 +19,7 @@ public record DivergenceSubsystem(ServerContext server, DivergenceMonitor monito
         long pause = DivergenceMonitor.POLL_MILLIS;
         server.threads()
                 .timers("surestate-divergence", 1)
-                .scheduleWithFixedDelay(this::poll, pause, pause, TimeUnit.MILLISECONDS);
-    }
-
-    /** An exception would end the schedule silently. */
-    private void poll() {
-        try {
-            monitor.poll(System.currentTimeMillis());
-        } catch (RuntimeException defect) {
-            server.threads().fault(defect);
-        }
+                .scheduleWithFixedDelay(
+                        () -> monitor.poll(System.currentTimeMillis()), pause, pause, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.pool;
 
+import com.google.common.base.Throwables;
 import io.surestate.api.HostRanges;
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.NodePool;
@@ -9,8 +10,10 @@ import io.surestate.log.v1.PoolChange;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.scheduler.autoscale.ExpectedDemand;
+import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Planner;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.state.ClusterState;
@@ -19,9 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +33,13 @@ public final class PoolController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(PoolController.class);
     private static final long STEP_MILLIS = 250;
 
-    /** Between two decisions, each of which costs the leader loop a snapshot of the queue. */
+    /** Between two decisions, each of which costs the scheduler a snapshot of the queue. */
     private static final long DECISION_MILLIS = 500;
 
     private final ControllerContext context;
     private final SchedulingLoop scheduling;
     private final ExpectedDemand demand;
-    private final Executor planning;
+    private final Planner planner;
     private final Map<String, ProviderRunner> providers;
     private Optional<Term> term = Optional.empty();
 
@@ -71,8 +74,13 @@ public final class PoolController implements Controller {
         this.context = context;
         this.scheduling = scheduling;
         this.demand = demand;
-        this.planning = planning;
+        this.planner = new Planner(name(), context, planning);
         this.providers = Map.copyOf(providers);
+    }
+
+    @Override
+    public Optional<Planner> planner() {
+        return Optional.of(planner);
     }
 
     @Override
@@ -108,6 +116,7 @@ public final class PoolController implements Controller {
                 state,
                 pools.stream().filter(pool -> pool.getProvider().equals(name)).toList()));
         if (present.pending == 0
+                && planner.isReady()
                 && now >= present.restUntil
                 && (state.revision() != present.decidedRevision || now >= present.nextDecision)) {
             decide(present, state.revision());
@@ -117,27 +126,29 @@ public final class PoolController implements Controller {
     private void decide(Term present, long revision) {
         present.pending = 1;
         present.decidedRevision = revision;
-        var unused = scheduling
-                .snapshot(Autoscaler::snapshot)
-                .thenApplyAsync(
-                        queue -> present.autoscaler.decide(
-                                queue, present.results.of(context.views().newest())),
-                        planning)
-                .whenComplete((decision, failure) ->
-                        context.proposals().onLoop(present.number, () -> decided(present, decision, failure)));
+        CompletableFuture<QueueSnapshot> queue = scheduling.snapshot(Autoscaler::snapshot);
+        var unused = queue.whenComplete((taken, failure) -> context.proposals().onLoop(present.number, () -> {
+            // Refused means that a new leader is still loading its queue.
+            if (failure != null && Throwables.getRootCause(failure) instanceof Refused) {
+                rest(present);
+            } else {
+                planner.plan(
+                        () -> present.autoscaler.decide(
+                                queue.join(), present.results.of(context.views().newest())),
+                        decision -> decided(present, decision),
+                        defect -> rest(present));
+            }
+        }));
     }
 
-    private void decided(Term present, Autoscaler.@Nullable Decision decision, @Nullable Throwable failure) {
+    private void rest(Term present) {
         present.restUntil = context.clock().millis() + DECISION_MILLIS;
         present.nextDecision = 0;
         present.pending = 0;
-        if (decision == null) {
-            // Refused means that a new leader is still loading its queue.
-            if (failure != null && !(failure.getCause() instanceof Refused)) {
-                LOG.error("Sizing of pools failed", failure);
-            }
-            return;
-        }
+    }
+
+    private void decided(Term present, Autoscaler.Decision decision) {
+        rest(present);
         scheduling.setNodeWaits(decision.waits());
         if (decision.commands().isEmpty()) {
             present.nextDecision = decision.nextMillis();

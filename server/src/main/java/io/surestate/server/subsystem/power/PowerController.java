@@ -7,11 +7,11 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.power.PowerPlanner;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Planner;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +23,9 @@ public final class PowerController implements Controller {
 
     private final ControllerContext context;
     private final PowerPlanner.Readings readings;
-    private final Executor worker;
+    private final Planner planner;
 
-    private volatile Optional<PowerPlanner> planner = Optional.empty();
+    private volatile Optional<PowerPlanner> caps = Optional.empty();
     private long nextPollMillis;
 
     /** Whether the caps of a deleted budget may be left. */
@@ -35,12 +35,17 @@ public final class PowerController implements Controller {
     public PowerController(ControllerContext context, PowerPlanner.Readings readings, Executor worker) {
         this.context = context;
         this.readings = readings;
-        this.worker = worker;
+        this.planner = new Planner(name(), context, worker);
     }
 
     /** By service: how many of its ready replicas a budget waits for. Any thread. */
     public Map<String, Integer> blockedMoves() {
-        return planner.map(PowerPlanner::blockedMoves).orElse(Map.of());
+        return caps.map(PowerPlanner::blockedMoves).orElse(Map.of());
+    }
+
+    @Override
+    public Optional<Planner> planner() {
+        return Optional.of(planner);
     }
 
     @Override
@@ -53,13 +58,13 @@ public final class PowerController implements Controller {
 
     @Override
     public void end() {
-        planner = Optional.empty();
+        caps = Optional.empty();
     }
 
     @Override
     public void poll() {
         long now = context.clock().millis();
-        if (now < nextPollMillis) {
+        if (now < nextPollMillis || !planner.isReady()) {
             return;
         }
         ClusterState state = context.views().newest().state();
@@ -67,18 +72,12 @@ public final class PowerController implements Controller {
         if (!budgets && !unsettled) {
             return;
         }
-        PowerPlanner own = planner.orElseGet(PowerPlanner::new);
-        planner = Optional.of(own);
-        long term = context.proposals().term();
-        nextPollMillis = Long.MAX_VALUE;
-        var unused = CompletableFuture.supplyAsync(() -> own.plan(state, readings, now), worker)
-                .whenComplete((plan, defect) -> context.proposals().onLoop(term, () -> {
-                    if (defect != null) {
-                        throw new IllegalStateException("planning power caps", defect);
-                    }
-                    unsettled = budgets || plan.getSerializedSize() > 0;
-                    propose(plan);
-                }));
+        PowerPlanner own = caps.orElseGet(PowerPlanner::new);
+        caps = Optional.of(own);
+        planner.plan(() -> own.plan(state, readings, now), plan -> {
+            unsettled = budgets || plan.getSerializedSize() > 0;
+            propose(plan);
+        });
     }
 
     private void propose(AdjustPower plan) {
@@ -91,6 +90,7 @@ public final class PowerController implements Controller {
                         "Budget {} is exceeded at the lowest caps; moving job {}",
                         eviction.getBudget(),
                         eviction.getJobUid()));
+        nextPollMillis = Long.MAX_VALUE;
         long pause = plan.getCapsCount() == BudgetLimits.CAPS_PER_COMMAND_MAX ? 0 : POLL_MILLIS;
         context.proposals()
                 .propose(

@@ -267,6 +267,7 @@ public final class QueueQueries {
     private QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, StartEstimates estimates) {
         Job job = position.job();
         StartEstimates.Start start = estimates.startOf(job.getUid(), position);
+        String reason = scheduling.queuedReason(job.getUid()).orElse("");
         return QueueEntry.newBuilder()
                 .setPosition(position.position())
                 .setName(job.getName())
@@ -281,8 +282,7 @@ public final class QueueQueries {
                 .setExpectedStartMillis(start.time())
                 .setStartBasis(start.basis())
                 .setWaitReason(scheduling.waitReason(job).orElse(WaitReasons.NONE))
-                .setReason(position.reason()
-                        .substring(0, Math.min(position.reason().length(), ApiLimits.REASON_CHARS_MAX)))
+                .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)))
                 .build();
     }
 }

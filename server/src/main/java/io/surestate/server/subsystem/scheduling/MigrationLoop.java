@@ -21,6 +21,7 @@ import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Planner;
 import io.surestate.server.controller.Proposals;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.commit.ClusterClock;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +53,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Migrates gangs of the default scheduler off draining or unhealthy nodes, each with one command that stops it and
  * nominates its new allocations. Driven by replicated state, so a new leader continues. A gang that fits nowhere else
- * keeps running and is retried. Leader loop only, except {@link #reason}.
+ * keeps running and is retried. The search runs in a planner and changes no field. All else runs on the leader loop, except
+ * {@link #reason}.
  */
 public final class MigrationLoop implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationLoop.class);
@@ -66,6 +69,7 @@ public final class MigrationLoop implements Controller {
     private final Scheduler scheduler;
     private final SchedulingLoop scheduling;
     private final TelemetryCache telemetry;
+    private final Planner planner;
     private final Map<String, String> reasons = new ConcurrentHashMap<>();
     /** Cluster time at which each gang's cooldown ends. */
     private final Map<String, Long> cooldownUntilMillis = new HashMap<>();
@@ -75,20 +79,44 @@ public final class MigrationLoop implements Controller {
     /** Cursor of the next pass; empty = the oldest gang. */
     private String cursor = "";
 
-    /** @param scheduler used for this alone */
+    /** A gang to try, with what it must leave to others. */
+    private record Trial(MigrationCandidate gang, PlacementView.Reserved reserved) {}
+
+    /** The gang moves in this way, or else stays for this reason. */
+    private record Finding(MigrationCandidate gang, Optional<GangPlacement> move, String hindrance) {
+        static Finding moves(MigrationCandidate gang, GangPlacement.Builder move) {
+            return new Finding(gang, Optional.of(move.build()), "");
+        }
+
+        static Finding stays(MigrationCandidate gang, String hindrance) {
+            return new Finding(gang, Optional.empty(), hindrance);
+        }
+    }
+
+    /** @param scheduler used for this alone, on the worker */
     public MigrationLoop(
-            ControllerContext at, Scheduler scheduler, SchedulingLoop scheduling, TelemetryCache telemetry) {
+            ControllerContext at,
+            Scheduler scheduler,
+            SchedulingLoop scheduling,
+            TelemetryCache telemetry,
+            Executor worker) {
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();
         this.scheduler = scheduler;
         this.scheduling = scheduling;
         this.telemetry = telemetry;
+        this.planner = new Planner(name(), at, worker);
     }
 
     /** Why a gang has not migrated yet, as of the last pass; empty if not examined. */
     public Optional<String> reason(String jobUid) {
         return Optional.ofNullable(reasons.get(jobUid));
+    }
+
+    @Override
+    public Optional<Planner> planner() {
+        return Optional.of(planner);
     }
 
     @Override
@@ -111,7 +139,7 @@ public final class MigrationLoop implements Controller {
 
     @Override
     public void poll() {
-        if (inFlight || clock.millis() < nextPollMillis) {
+        if (inFlight || !planner.isReady() || clock.millis() < nextPollMillis) {
             return;
         }
         StateView view = views.newest();
@@ -121,30 +149,57 @@ public final class MigrationLoop implements Controller {
                 .toList();
         Set<String> uids = candidate.stream().map(MigrationCandidate::jobUid).collect(Collectors.toSet());
         reasons.keySet().removeIf(uid -> !uids.contains(uid));
-        List<MigrationCandidate> rest = candidate.stream()
+        List<Trial> trials = candidate.stream()
                 .filter(gang -> gang.jobUid().compareTo(cursor) > 0)
                 .limit(TRIED_MAX)
+                .map(gang -> new Trial(
+                        gang,
+                        scheduling.reservedAgainst(
+                                view.state().job(gang.jobUid()).orElseThrow().job())))
                 .toList();
-        for (MigrationCandidate gang : rest) {
-            cursor = gang.jobUid();
-            Optional<GangPlacement> move = move(view, gang);
-            if (move.isPresent()) {
-                propose(view, gang, move.get());
+        if (trials.isEmpty()) {
+            searched(view, List.of());
+        } else {
+            // The cursor advances even if the search throws, so that one gang cannot hold up the others.
+            cursor = trials.get(0).gang().jobUid();
+            planner.plan(() -> search(view, trials), findings -> searched(view, findings));
+        }
+    }
+
+    private void searched(StateView view, List<Finding> findings) {
+        for (Finding finding : findings) {
+            cursor = finding.gang().jobUid();
+            if (finding.move().isPresent()) {
+                propose(view, finding.gang(), finding.move().get());
                 return;
             }
+            reasons.put(cursor, finding.hindrance());
         }
-        if (rest.size() < TRIED_MAX) {
+        if (findings.size() < TRIED_MAX) {
             cursor = "";
         }
         nextPollMillis = clock.millis() + POLL_MILLIS;
     }
 
-    private Optional<GangPlacement> move(StateView view, MigrationCandidate gang) {
+    /** Tries the gangs in order, up to the first that can move. */
+    private List<Finding> search(StateView view, List<Trial> trials) {
+        List<Finding> findings = new ArrayList<>();
+        for (Trial trial : trials) {
+            Finding finding = move(view, trial);
+            findings.add(finding);
+            if (finding.move().isPresent()) {
+                break;
+            }
+        }
+        return findings;
+    }
+
+    private Finding move(StateView view, Trial trial) {
+        MigrationCandidate gang = trial.gang();
         JobEntry entry = view.state().job(gang.jobUid()).orElseThrow();
         Optional<String> hindrance = ofService(view.state(), entry.job(), gang).or(() -> hindrance(view, entry));
         if (hindrance.isPresent()) {
-            reasons.put(gang.jobUid(), hindrance.get());
-            return Optional.empty();
+            return Finding.stays(gang, hindrance.get());
         }
         GangPlacement.Builder move = GangPlacement.newBuilder()
                 .setJobUid(gang.jobUid())
@@ -154,8 +209,8 @@ public final class MigrationLoop implements Controller {
                 .addAllEvictions(JobFacts.evictions(gang.allocations(), ""));
         // A gang that only shrinks off a hot node could be placed there again.
         return !gang.underPressure() && hasEnough(view, entry, gang)
-                ? Optional.of(move.build())
-                : elsewhere(view, entry, gang, move);
+                ? Finding.moves(gang, move)
+                : elsewhere(view, entry, trial, move);
     }
 
     /** A service replaces the replicas on a drained node itself. */
@@ -217,8 +272,8 @@ public final class MigrationLoop implements Controller {
         return !losesFirstTask && !BrokenSlices.leaveTooFew(after);
     }
 
-    private Optional<GangPlacement> elsewhere(
-            StateView view, JobEntry entry, MigrationCandidate gang, GangPlacement.Builder move) {
+    private Finding elsewhere(StateView view, JobEntry entry, Trial trial, GangPlacement.Builder move) {
+        MigrationCandidate gang = trial.gang();
         Job job = entry.job();
         List<JobSpec> variants = view.state().accelerators().alternatives(JobFacts.toPlace(job));
         PendingGang pending = new PendingGang(
@@ -231,18 +286,15 @@ public final class MigrationLoop implements Controller {
                 AvoidedNodes.of(job, Set.of())
                         .withOversized(JobGrant.of(view.state(), job).oversized())
                         .withHung(new HungPaths(view.state()).filterFor(job)));
-        PlacementView placementView =
-                PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
+        PlacementView placementView = PlacementViews.without(view.state(), telemetry, trial.reserved(), entry);
         Schedule schedule = scheduler.place(
                 gang.underPressure() ? withoutPressured(placementView) : placementView, List.of(pending));
         if (schedule.plan().getGangsCount() == 0) {
-            reasons.put(
-                    job.getUid(),
-                    "fits nowhere else: " + schedule.reasons().getOrDefault(job.getUid(), "nothing is free"));
-            return Optional.empty();
+            return Finding.stays(
+                    gang, "fits nowhere else: " + schedule.reasons().getOrDefault(job.getUid(), "nothing is free"));
         }
-        return Optional.of(move.addAllPlacements(schedule.plan().getGangs(0).getPlacementsList())
-                .build());
+        return Finding.moves(
+                gang, move.addAllPlacements(schedule.plan().getGangs(0).getPlacementsList()));
     }
 
     private PlacementView withoutPressured(PlacementView placementView) {

@@ -24,6 +24,7 @@ import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.summary.DomainSummaries;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Planner;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.ChangedJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
@@ -70,6 +71,7 @@ public final class SchedulingLoop implements Controller {
             ": nothing fits within its topology constraints and quota, or pending jobs come first";
 
     private final ControllerContext at;
+    private final Planner planner;
     private final ChangedJobs changes;
     private final SchedulerCounters counters;
     private final Executor reader;
@@ -86,15 +88,18 @@ public final class SchedulingLoop implements Controller {
     /**
      * Creates the loop, which does nothing until this server leads.
      *
+     * @param planner has a thread of its own
      * @param reader runs what may wait for the disk
      */
     public SchedulingLoop(
             ControllerContext at,
+            Planner planner,
             ChangedJobs changes,
             SchedulerCounters counters,
             Executor reader,
             TelemetryCache telemetry) {
         this.at = at;
+        this.planner = planner;
         this.changes = changes;
         this.counters = counters;
         this.reader = reader;
@@ -113,10 +118,15 @@ public final class SchedulingLoop implements Controller {
         if (!JobFacts.isOwn(job)) {
             return Optional.of("a plan of scheduler " + job.getSpec().getScheduler());
         }
-        Optional<String> queued = queue.flatMap(present -> present.waits().reason(job.getUid()));
+        Optional<String> queued = queuedReason(job.getUid());
         return nodeWait(job.getUid())
                 .map(wait -> wait.beside(queued.orElse("")))
                 .or(() -> queued);
+    }
+
+    /** Returns why a queued job did not fit when it was last tried, without what node pools add. Any thread may call this. */
+    public Optional<String> queuedReason(String uid) {
+        return queue.flatMap(present -> present.waits().reason(uid));
     }
 
     /** Returns the code of {@link #reason} for a job that is pending and not gated. It is empty unless this server leads. Any thread may call this. */
@@ -194,6 +204,11 @@ public final class SchedulingLoop implements Controller {
     /** Returns what a running job that moves must leave to others. */
     PlacementView.Reserved reservedAgainst(Job job) {
         return queue.map(present -> present.reservedAgainst(job)).orElse(PlacementView.Reserved.NOTHING);
+    }
+
+    @Override
+    public Optional<Planner> planner() {
+        return Optional.of(planner);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.surestate.scheduler.service.ServiceSignals;
 import io.surestate.scheduler.service.ServiceStep;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Planner;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.telemetry.ProbeResults;
 import io.surestate.statemachine.StateView;
@@ -19,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -33,8 +33,8 @@ public final class ServiceController implements Controller {
 
     private final ControllerContext context;
     private final Sources sources;
-    private final Executor worker;
-    private ServicePlanner planner = new ServicePlanner();
+    private final Planner planner;
+    private ServicePlanner services = new ServicePlanner();
     private long nextPollMillis;
     private int inFlight;
 
@@ -53,12 +53,17 @@ public final class ServiceController implements Controller {
     public ServiceController(ControllerContext context, Sources sources, Executor worker) {
         this.context = context;
         this.sources = sources;
-        this.worker = worker;
+        this.planner = new Planner(name(), context, worker);
+    }
+
+    @Override
+    public Optional<Planner> planner() {
+        return Optional.of(planner);
     }
 
     @Override
     public void begin(long term) {
-        planner = new ServicePlanner();
+        services = new ServicePlanner();
         nextPollMillis = 0;
         inFlight = 0;
     }
@@ -73,22 +78,17 @@ public final class ServiceController implements Controller {
         long now = context.clock().millis();
         StateView view = context.views().newest();
         if (inFlight > 0
+                || !planner.isReady()
                 || now < nextPollMillis
                 || ReadyReplicas.services(view.state()).isEmpty()) {
             return;
         }
-        ServicePlanner own = planner;
-        long term = context.proposals().term();
-        inFlight = 1;
-        var unused = CompletableFuture.supplyAsync(() -> commands(own, view, now), worker)
-                .whenComplete((commands, defect) -> context.proposals().onLoop(term, () -> {
-                    if (defect != null) {
-                        throw new IllegalStateException("planning services", defect);
-                    }
-                    inFlight = commands.size();
-                    nextPollMillis = now + POLL_MILLIS;
-                    commands.forEach(this::propose);
-                }));
+        ServicePlanner own = services;
+        planner.plan(() -> commands(own, view, now), commands -> {
+            inFlight = commands.size();
+            nextPollMillis = now + POLL_MILLIS;
+            commands.forEach(this::propose);
+        });
     }
 
     private List<ReconcileService> commands(ServicePlanner own, StateView view, long now) {

@@ -54,14 +54,6 @@ public final class WatchSubsystem implements Subsystem {
         // A long pass of the scheduler on the leader loop must not hold watches up.
         server.threads()
                 .timers("surestate-watch", 1)
-                .scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private void poll() {
-        try {
-            service.poll();
-        } catch (RuntimeException defect) {
-            server.threads().fault(defect);
-        }
+                .scheduleWithFixedDelay(service::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

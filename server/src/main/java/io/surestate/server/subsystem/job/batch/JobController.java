@@ -9,6 +9,7 @@ import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Planner;
 import io.surestate.server.replication.apply.ChangedJobs;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -21,15 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Enforces time limits and deadlines, resolves dependencies and expands arrays, one batch of jobs per log command. It
  * runs on the leader because apply cannot read history, and so that a long chain of dependents never stalls apply.
  */
 public final class JobController implements Controller {
-    private static final Logger LOG = LoggerFactory.getLogger(JobController.class);
     private static final int BATCH_JOBS_MAX = 128;
     private static final long RETRY_MILLIS = 1_000;
 
@@ -38,7 +36,7 @@ public final class JobController implements Controller {
 
     private final ControllerContext context;
     private final ChangedJobs changes;
-    private final Executor reader;
+    private final Planner planner;
     private final long stateBytesMax;
     private ReconcileQueue queue = new ReconcileQueue();
 
@@ -51,8 +49,13 @@ public final class JobController implements Controller {
     public JobController(ControllerContext context, ChangedJobs changes, Executor reader, long stateBytesMax) {
         this.context = context;
         this.changes = changes;
-        this.reader = reader;
+        this.planner = new Planner(name(), context, reader);
         this.stateBytesMax = stateBytesMax;
+    }
+
+    @Override
+    public Optional<Planner> planner() {
+        return Optional.of(planner);
     }
 
     @Override
@@ -82,7 +85,7 @@ public final class JobController implements Controller {
             view.state().jobs().forEach(entry -> queue.changed(entry.job(), meta));
         }
         long now = context.clock().millis();
-        if (now < pausedUntilMillis) {
+        if (now < pausedUntilMillis || !planner.isReady()) {
             return;
         }
         List<Job> batch = nextBatch(view, now);
@@ -109,26 +112,19 @@ public final class JobController implements Controller {
     }
 
     private void reconcile(List<Job> batch, JobReconciler reconciler) {
-        pausedUntilMillis = Long.MAX_VALUE;
-        long term = context.proposals().term();
-        reader.execute(() -> {
-            try {
-                List<JobReconciliation> found = batch.stream()
+        planner.plan(
+                () -> batch.stream()
                         .flatMap(job -> reconciler.reconcile(job).stream())
-                        .toList();
-                context.proposals().onLoop(term, () -> {
+                        .toList(),
+                found -> {
                     reconciler.wakeUps().forEach(queue::wakeAt);
                     if (found.isEmpty()) {
                         resume();
                     } else {
                         propose(batch, found);
                     }
-                });
-            } catch (RuntimeException unreadable) {
-                LOG.warn("Job controller could not read the store: {}", unreadable.getMessage());
-                context.proposals().onLoop(term, () -> retry(batch));
-            }
-        });
+                },
+                defect -> retry(batch));
     }
 
     private void propose(List<Job> batch, List<JobReconciliation> found) {

@@ -363,14 +363,11 @@ public final class AgentHub implements Controller {
         List<Beat> confirmed = List.copyOf(beats);
         beats.clear();
         long term = proposals.term();
-        leases.confirmLeadership()
-                .thenAcceptAsync(
-                        leads -> {
-                            if (leads && term == proposals.term()) {
-                                confirmed.forEach(this::renew);
-                            }
-                        },
-                        loop);
+        leases.confirmLeadership().thenAccept(leads -> {
+            if (leads) {
+                proposals.onLoop(term, () -> confirmed.forEach(this::renew));
+            }
+        });
     }
 
     private void renew(Beat beat) {
