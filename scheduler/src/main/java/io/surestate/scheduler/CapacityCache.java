@@ -26,7 +26,9 @@ import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.rule.Weights;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +46,8 @@ final class CapacityCache {
     /** Stands in for the version of a node that the view no longer lists. */
     private static final Object MISSING = new Object();
 
+    private static final int RECENT_SCOPES_MAX = 8;
+
     private final PolicyFactory factory;
     private final RandomGenerator random;
     private final ClusterCapacity capacity = new ClusterCapacity(List.of());
@@ -51,6 +55,13 @@ final class CapacityCache {
     /** Maps the name of a node to the number of tasks that the plan puts on it. */
     private final Map<String, Integer> touched = new LinkedHashMap<>();
 
+    private final SleepingSearches sleeping = new SleepingSearches(capacity);
+
+    /** Holds the nodes of recent scopes, so that equal ones of later views are the same instance. */
+    private final Deque<NodeSet> recentScopes = new ArrayDeque<>();
+
+    private boolean sleeps = true;
+    private long searches;
     private List<NodeOffer> last = List.of();
     private NodeSet all = NodeSet.of();
     /** Caches the nodes of each scope that was used since the last view. */
@@ -84,21 +95,23 @@ final class CapacityCache {
             if (before.isEmpty()) {
                 added.add(offer.row().get());
             } else if (!before.get().version().equals(offer.version())) {
-                capacity.replace(offer.row().get());
+                replace(offer);
                 touched.remove(offer.name());
                 moved |= !before.get().domains().equals(offer.domains());
             }
         }
-        touched.keySet().forEach(name -> capacity.replace(offer(name).row().get()));
+        touched.keySet().forEach(name -> replace(offer(name)));
         touched.clear();
         last = view.nodes();
         capacity.addAll(added);
-        all = NodeSet.range(0, capacity.size());
+        all = all.size() == capacity.size() ? all : NodeSet.range(0, capacity.size());
         consumables = view.consumables();
         rules = view.rules();
         capacity.domains().show(view.domains());
         scopes.clear();
+        sleeping.beginView();
         if (moved || !added.isEmpty() || search.isEmpty()) {
+            sleeping.wakeAll();
             Policy learned = policy.orElseGet(() -> factory.create(capacity, random));
             policy = Optional.of(learned);
             Placer placer = new Placer(capacity, learned);
@@ -106,6 +119,10 @@ final class CapacityCache {
             search = Optional.of(new GangSearch(capacity, placer, fabric));
             growth = Optional.of(new GrowthSearch(capacity, placer, fabric));
         }
+    }
+
+    private void replace(NodeOffer offer) {
+        sleeping.changed(capacity.replace(offer.row().get()));
     }
 
     /** The same offer instance means that the node is unchanged. */
@@ -169,15 +186,28 @@ final class CapacityCache {
             policy.orElseThrow().observe(group.shape());
         }
         capacity.domains().withhold(scope.withheld());
-        List<TaskPlacement> tasks = search.orElseThrow()
-                .find(gang, nodes(scope), consumables(scope))
-                .orElse(List.of());
+        NodeSet nodes = nodes(scope);
+        if (sleeps && sleeping.isAsleep(gang, nodes)) {
+            return List.of();
+        }
+        searches++;
+        List<TaskPlacement> tasks =
+                search.orElseThrow().find(gang, nodes, consumables(scope)).orElse(List.of());
         if (tasks.isEmpty()) {
+            sleeping.failed(gang, nodes);
             return tasks;
         }
         touch(tasks, 1);
         gang.groups().forEach(group -> take(group.name(), group.shape(), tasks));
         return tasks;
+    }
+
+    long searches() {
+        return searches;
+    }
+
+    void repeatFailedSearches() {
+        sleeps = false;
     }
 
     /** Explains why the gang does not fit, if the cause is not a {@link #shortage}. */
@@ -273,7 +303,17 @@ final class CapacityCache {
     private NodeSet nodes(NodeScope scope) {
         return scope.equals(NodeScope.ALL)
                 ? all
-                : scopes.computeIfAbsent(scope, same -> all.filter(node -> scope.allows(capacity.node(node))));
+                : scopes.computeIfAbsent(scope, same -> shared(all.filter(node -> scope.allows(capacity.node(node)))));
+    }
+
+    private NodeSet shared(NodeSet nodes) {
+        NodeSet known =
+                recentScopes.stream().filter(nodes::hasSameNodesAs).findFirst().orElse(nodes);
+        if (!recentScopes.remove(known) && recentScopes.size() == RECENT_SCOPES_MAX) {
+            recentScopes.removeLast();
+        }
+        recentScopes.addFirst(known);
+        return known;
     }
 
     private void touch(List<TaskPlacement> tasks, int sign) {

@@ -130,6 +130,16 @@ public final class DefaultScheduler implements Scheduler {
         return lastDomains;
     }
 
+    /** Counts the searches for a start that have run. A search that has failed sleeps until a node could help it, and does not count. */
+    public long searches() {
+        return rows.searches();
+    }
+
+    /** Runs each search although it is known to fail, for tests to compare with. */
+    public void repeatFailedSearches() {
+        rows.repeatFailedSearches();
+    }
+
     /** Undoes the last {@link #take}. */
     public void undo() {
         rows.undo(lastTasks, consumablesBeforeLast);

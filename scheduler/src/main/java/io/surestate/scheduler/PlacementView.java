@@ -7,6 +7,7 @@ import io.surestate.scheduler.capacity.DomainOffers;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.rule.Rules;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +35,7 @@ public record PlacementView(
         public static final Reserved NOTHING = new Reserved(Set.of(), Set.of());
 
         public Reserved {
-            nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
+            nodes = Collections.unmodifiableSet(new LinkedHashSet<>(new TreeSet<>(nodes)));
             consumables = Collections.unmodifiableSet(new TreeSet<>(consumables));
         }
     }

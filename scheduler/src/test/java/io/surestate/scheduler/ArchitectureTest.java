@@ -3,10 +3,15 @@ package io.surestate.scheduler;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.surestate.scheduler.cluster.wait.WaitExplainer;
 
 @AnalyzeClasses(packages = "io.surestate.scheduler", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -14,6 +19,18 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES =
             slices().matching("io.surestate.(**)").should().beFreeOfCycles();
+
+    /** A reason costs more than the search that failed, so only a reader of the queue may ask for one. */
+    @ArchTest
+    static final ArchRule PASSES_WRITE_NO_REASONS = noClasses()
+            .that()
+            .resideInAPackage("..scheduler.cluster..")
+            .and()
+            .resideOutsideOfPackage("..scheduler.cluster.wait")
+            .should()
+            .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.name("reason"))
+                    .and(JavaAccess.Predicates.targetOwner(
+                            JavaClass.Predicates.belongToAnyOf(DefaultScheduler.class, WaitExplainer.class))));
 
     /** The state machine is an optional dependency. */
     @ArchTest

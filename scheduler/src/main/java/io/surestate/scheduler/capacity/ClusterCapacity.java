@@ -100,11 +100,12 @@ public final class ClusterCapacity {
         }
     }
 
-    /** Replaces the row of the same name; indices are unchanged. */
-    public void replace(NodeRow row) {
+    /** Replaces the row of the same name; indices are unchanged. Returns its index. */
+    public int replace(NodeRow row) {
         int at = existing(row.name());
         nodes.set(at, row);
         touch(at);
+        return at;
     }
 
     /** Removes a node; the indices of those with greater names move. */

@@ -63,6 +63,27 @@ public final class NodeSet {
         return new NodeSet(Arrays.copyOf(kept, count));
     }
 
+    /** Returns the nodes that the other set does not have. */
+    public NodeSet without(NodeSet other) {
+        int[] kept = new int[nodes.length];
+        int count = 0;
+        int at = 0;
+        for (int node : nodes) {
+            while (at < other.nodes.length && other.nodes[at] < node) {
+                at++;
+            }
+            if (at == other.nodes.length || other.nodes[at] != node) {
+                kept[count++] = node;
+            }
+        }
+        return new NodeSet(Arrays.copyOf(kept, count));
+    }
+
+    /** Returns whether both sets have the same nodes. {@link #equals} compares identities, which is fast. */
+    public boolean hasSameNodesAs(NodeSet other) {
+        return Arrays.equals(nodes, other.nodes);
+    }
+
     public NodeSet union(NodeSet other) {
         return of(IntStream.concat(stream(), other.stream()).toArray());
     }

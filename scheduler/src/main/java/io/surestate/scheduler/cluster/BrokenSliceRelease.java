@@ -11,8 +11,8 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -26,7 +26,6 @@ import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -86,7 +85,8 @@ final class BrokenSliceRelease {
     }
 
     /** Releases a slice whose nodes a queued job needs to start. */
-    List<GangPlacement> forQueuedJob(ReservationCalendar calendar, Optional<BackfillReservation> head) {
+    List<GangPlacement> forQueuedJob(Phase.Input input) {
+        ReservationCalendar calendar = input.calendar();
         ClusterState state = tracker.state();
         List<Rest> rests = pending.size() == 0
                 ? List.of()
@@ -101,8 +101,9 @@ final class BrokenSliceRelease {
         FutureViews views = views();
         for (PendingJobs.Entry job : candidates(calendar.now())) {
             PendingGang request = job.gang(tracker).smallest();
-            NodeScope scope = OpenNodes.forStart(tracker, job.job(), calendar, head);
-            Set<String> nodes = place(views, rests, request, job.accounts(), scope)
+            NodeScope scope = OpenNodes.forStart(tracker, job.job(), calendar, input.head());
+            Set<String> nodes = JobFailure.attribute(
+                            job.job(), () -> place(views, rests, request, job.accounts(), scope))
                     .map(Placement::getNode)
                     .collect(Collectors.toCollection(TreeSet::new));
             List<Rest> wanted = rests.stream()

@@ -10,7 +10,6 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
@@ -18,12 +17,15 @@ import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.backfill.RunningEnds;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.job.PastJobs;
+import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
-import io.surestate.scheduler.cluster.preemption.Preemptor;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.cluster.wait.ReasonCache;
+import io.surestate.scheduler.cluster.wait.WaitExplainer;
+import io.surestate.scheduler.cluster.wait.WaitRecords;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
@@ -38,9 +40,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -54,103 +56,93 @@ import java.util.random.RandomGenerator;
  *       refused and never allocates a resource twice.
  *   <li>Nothing in it is replicated. A new leader builds a new queue from the state and the history, and a change of
  *       policy needs no feature level.
- *   <li>It has no clock and no thread. The same calls and the same random numbers give the same plans.
+ * <li>It has no thread. The same calls and the same random numbers give the same plans, unless a pass reaches its deadline.
  *   <li>At most one plan is under way: its result reaches {@link #planned} before the next one is made.
  * </ul>
  *
  * <p>The caller shows it each new state with {@link #follow}, and each changed job with {@link #update}, which queues a
- * job that may start. {@link #plan} first completes the gangs that restart in place. Then a {@code SchedulingPass}
- * tries the queued jobs in order. The first job that is blocked can get the backfill reservation, and later ones then
- * start only if they are not expected to delay it. {@code Preemptor} looks for victims if nothing starts, or before the
- * pass if it is overdue. If the plan is still empty, {@code Growth} adds tasks to elastic gangs. The caller commits the
- * plan. A job that the ledger refused backs off and is queued again. {@link #nextPlanMillis} says when there is work
- * although nothing has changed.
+ * job that may start. {@link #plan} asks the {@link #phases} in order, and the caller commits the plan. A job that the
+ * ledger refused backs off and is queued again. {@link #nextPlanMillis} says when there is work although nothing has changed.
  *
- * <p>Times are cluster time. This class is not thread-safe, except for {@link #predict} and the methods that say so.
+ * <p>Times are cluster time. This class is not thread-safe, except where a method says so. Other threads read what it has {@link
+ * #published}.
  */
 public final class ClusterQueue {
-    /** While jobs keep starting, preemption gets a turn this often. It also waits so long after a failed attempt. */
-    private static final long PREEMPTION_INTERVAL_MILLIS = 500;
-
-    /** A start frees nothing, but outdates the reasons of waiting jobs. They are computed again this much later. */
-    private static final long REASON_REFRESH_MILLIS = 1_000;
-
-    /**
-     * Time alone changes who is behind a reservation and who may use it: shares drift, jobs become overdue, predictions
-     * expire. So while anything is reserved, a pass runs this often.
-     */
-    private static final long REORDER_MILLIS = 5_000;
-
+    private final Options options;
     private final RunHistory history;
-    private final boolean learns;
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final RunningEnds ends = new RunningEnds();
-
     private final Timers delayed = new Timers();
-    private final PlanBackoff backoff = new PlanBackoff();
+    private final ReasonCache reasons = new ReasonCache();
+    private final PlanBackoff backoff;
     private final PassParts parts;
-    private final Preemptor preemptor;
-    private final Successors successors;
-    private final Growth growth;
-    private final BrokenSliceRelease brokenSlices;
-    private final Replacements replacements;
     private final Preallocator preallocator;
-    private final WaitExplainer waits;
-    private volatile Optional<BackfillReservation> head = Optional.empty();
+
+    private final Replacements replacements;
+    private final Starts starts;
+    private final Preemptions preemptions;
+    private final Growth growth;
+    private final List<Phase> phases;
 
     private long now;
-    private boolean changed;
-    private long passedAtRelease = -1;
-    private long wakeAt = Long.MAX_VALUE;
     private long calendarChangeAt = Long.MAX_VALUE;
-    private long refreshAt = Long.MAX_VALUE;
     private boolean lastPlanStarted;
-    private boolean preemptionDue;
-    private long nextPreemptionAt;
+    private PassStatistics lastPass = PassStatistics.NONE;
+
+    /**
+     * What a queue is made with.
+     *
+     * @param learns whether it learns from the jobs that it sees, which an estimate does not
+     * @param monotonicNanos measures passes for their deadline; with a constant, they have none
+     */
+    private record Options(
+            QueueOrder order,
+            Backfill backfill,
+            boolean learns,
+            Supplier<DefaultScheduler> scheduler,
+            LongSupplier monotonicNanos) {
+        static Options learning(RandomGenerator random, QueueOrder order, Backfill backfill, LongSupplier nanos) {
+            return new Options(order, backfill, true, () -> DefaultScheduler.placing(random), nanos);
+        }
+    }
 
     /** Creates a queue that knows nothing of the past. The same random numbers give the same plans. */
     public ClusterQueue(RandomGenerator random) {
-        this(
-                new RunHistory(),
-                true,
-                new DecayedUsage(1),
-                DefaultScheduler.placing(random),
-                true,
-                QueueOrder.AREA_LEARNED,
-                Backfill.EASY);
+        this(random, () -> 0);
     }
 
-    /** Returns a queue that makes the same plans but does not explain why jobs wait, which replays do not need. */
-    public static ClusterQueue withoutReasons(RandomGenerator random) {
-        return replaying(random, QueueOrder.AREA_LEARNED, Backfill.EASY);
+    /** Creates a queue whose passes have a deadline on this clock, so that a new job does not wait for a long one. */
+    public ClusterQueue(RandomGenerator random, LongSupplier monotonicNanos) {
+        this(Options.learning(random, QueueOrder.AREA_LEARNED, Backfill.EASY, monotonicNanos));
     }
 
-    /** Returns a queue that makes the same plans without skipping jobs, for tests to compare with. */
+    /** Returns a queue that makes the same plans without skipping jobs or searches, for tests to compare with. */
     static ClusterQueue offeringEveryJob(RandomGenerator random) {
         ClusterQueue queue = new ClusterQueue(random);
         queue.pending.stopGrouping();
+        queue.parts.scheduler().repeatFailedSearches();
         return queue;
     }
 
-    /** Returns a queue without reasons that has another policy than that of the servers. */
+    /** Returns a queue that has another policy than that of the servers. */
     public static ClusterQueue replaying(RandomGenerator random, QueueOrder order, Backfill backfill) {
-        return new ClusterQueue(
-                new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), false, order, backfill);
+        return new ClusterQueue(Options.learning(random, order, backfill, () -> 0));
+    }
+
+    private ClusterQueue(Options options) {
+        this(options, new RunHistory(), new DecayedUsage(1), new RecurringJobs(), SetAsideJobs.NONE);
     }
 
     private ClusterQueue(
-            RunHistory history,
-            boolean learns,
-            DecayedUsage past,
-            DefaultScheduler scheduler,
-            boolean explains,
-            QueueOrder order,
-            Backfill backfill) {
+            Options options, RunHistory history, DecayedUsage past, RecurringJobs recurring, SetAsideJobs setAside) {
+        this.options = options;
         this.history = history;
-        this.learns = learns;
         this.tracker = new UsageTracker(past);
-        this.pending = new PendingJobs(new JobQueue(order, backfill, history), tracker);
+        this.pending = new PendingJobs(new JobQueue(options.order(), options.backfill(), history), tracker);
+        this.backoff = new PlanBackoff(setAside);
+        this.preallocator = new Preallocator(tracker, pending, recurring);
+        DefaultScheduler scheduler = options.scheduler().get();
         BackfillPlanner planner = new BackfillPlanner(tracker);
         this.parts = new PassParts(
                 tracker,
@@ -159,17 +151,26 @@ public final class ClusterQueue {
                 new PresentViews(),
                 planner,
                 new HeadReservations(tracker, planner, ends),
-                new SearchBudget(),
-                new WaitClassifier(tracker, planner),
-                new CordonedStarts(tracker, pending),
-                explains);
-        this.preemptor = new Preemptor(tracker, pending);
-        this.successors = new Successors(tracker, pending);
-        this.brokenSlices = new BrokenSliceRelease(tracker, pending);
-        this.growth = new Growth(tracker, scheduler, backoff, brokenSlices);
+                new SearchBudget(options.monotonicNanos()));
+        BrokenSliceRelease brokenSlices = new BrokenSliceRelease(tracker, pending);
         this.replacements = new Replacements(tracker, scheduler, backoff);
-        this.preallocator = new Preallocator(tracker, pending);
-        this.waits = new WaitExplainer(pending, preemptor.blocked(), parts.cordoned(), this::head);
+        this.starts = new Starts(parts, options.learns());
+        this.growth = new Growth(tracker, scheduler, backoff, brokenSlices);
+        this.preemptions = new Preemptions(tracker, pending, growth.delays());
+        this.phases = phases(new Successors(tracker, pending), brokenSlices);
+    }
+
+    /** Lists the phases in their order. Two of them also come before the starts, which could otherwise keep them waiting for ever. */
+    private List<Phase> phases(Successors successors, BrokenSliceRelease brokenSlices) {
+        return List.of(
+                Phase.starting("replacement", replacements::place),
+                Phase.starting("successor", successors::nominate).onlyIf(Phase.Input::followsStart),
+                Phase.starting("preemption", preemptions::preempt).onlyIf(preemptions::isOverdue),
+                Phase.starting("start", starts::start),
+                Phase.atRest("successor", successors::nominate),
+                Phase.atRest("broken slice", brokenSlices::forQueuedJob),
+                Phase.atRest("preemption", preemptions::preempt).onlyIf(preemptions::isDue),
+                Phase.atRest("growth", growth::grow));
     }
 
     /**
@@ -178,41 +179,68 @@ public final class ClusterQueue {
      */
     public static ClusterQueue continuing(QueueSnapshot snapshot) {
         ClusterQueue queue = new ClusterQueue(
+                new Options(QueueOrder.AREA_LEARNED, Backfill.EASY, false, DefaultScheduler::probing, () -> 0),
                 snapshot.history(),
-                false,
                 snapshot.past().copy(),
-                DefaultScheduler.probing(),
-                true,
-                QueueOrder.AREA_LEARNED,
-                Backfill.EASY);
+                new RecurringJobs(),
+                SetAsideJobs.NONE);
         queue.follow(snapshot.state(), snapshot.clusterMillis());
         snapshot.state().jobs().stream()
                 .map(JobEntry::job)
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
                 .forEach(queue::update);
         queue.tracker.setPreallocated(snapshot.preallocated());
-        queue.head = snapshot.head();
-        queue.parts.heads().adopt(snapshot.head());
+        queue.starts.adopt(snapshot.head());
         return queue;
+    }
+
+    /** Returns a queue without state or jobs that knows what this one has learned, and leaves these jobs alone. */
+    ClusterQueue emptied(SetAsideJobs setAside) {
+        return new ClusterQueue(options, history, tracker.idlePast(timestamp()), recurringJobs(), setAside);
+    }
+
+    SetAsideJobs setAside() {
+        return backoff.setAside();
     }
 
     /** Advances the queue to this state and time. */
     public void follow(ClusterState state, long clusterMillis) {
         now = clusterMillis;
         if (!state.equals(tracker.state())) {
-            changed |= !state.growing().isEmpty();
+            noteChange(!state.growing().isEmpty());
             pending.follow(state, now);
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
-            if (learns) {
+            if (options.learns()) {
                 preallocator.followTenants();
             }
         }
         delayed.takeDue(now).forEach(this::reload);
-        changed |= pending.endDomainWaits(now, head.map(BackfillReservation::job));
+        noteChange(pending.endDomainWaits(now, head().map(BackfillReservation::job)));
+    }
+
+    private void noteChange(boolean changed) {
+        if (changed) {
+            starts.queueChanged();
+        }
     }
 
     /** Takes the latest version of a job that is new, changed or finished. */
     public void update(Job job) {
+        JobFailure.run(job, () -> {
+            if (backoff.isSetAside(job, now)) {
+                withdraw(job.getUid());
+                delayed.set(job.getUid(), backoff.untilMillis(job.getUid()));
+            } else {
+                take(job);
+            }
+            if (ends.follow(job.getUid(), job.getStatus())) {
+                // Reservations, and what did not fit behind them, were computed from the old end.
+                tracker.released();
+            }
+        });
+    }
+
+    private void take(Job job) {
         String uid = job.getUid();
         JobStatus status = job.getStatus();
         long notBefore = Math.max(status.getNotBeforeMillis(), backoff.untilMillis(uid));
@@ -220,7 +248,7 @@ public final class ClusterQueue {
         delayed.clear(uid);
         if (waits && notBefore <= now) {
             pending.put(job, now);
-            changed = true;
+            starts.queueChanged();
             if (SuspectNodes.untilMillis(job) > now) {
                 delayed.set(uid, SuspectNodes.untilMillis(job));
             }
@@ -230,10 +258,6 @@ public final class ClusterQueue {
                 delayed.set(uid, notBefore);
             }
         }
-        if (ends.follow(uid, status)) {
-            // Reservations, and what did not fit behind them, were computed from the old end.
-            tracker.released();
-        }
         preallocator.update(job);
         if (status.getFinishedMillis() != 0) {
             finished(job);
@@ -242,15 +266,14 @@ public final class ClusterQueue {
 
     /** Takes a job out of the queue until its next update. */
     public void withdraw(String uid) {
-        changed |= pending.remove(uid);
-        preemptor.blocked().clear(uid);
+        noteChange(pending.remove(uid));
+        preemptions.forget(uid);
     }
 
     private void finished(Job job) {
         backoff.forget(job.getUid());
         growth.delays().forget(job.getUid());
-        waits.clearConflict(job.getUid());
-        if (learns) {
+        if (options.learns()) {
             JobFacts.runTime(job)
                     .ifPresent(ran -> pending.queue().ended(JobFacts.queued(0, job, Quantities.ZERO), ran));
         }
@@ -265,7 +288,7 @@ public final class ClusterQueue {
         history.replaceWith(past.runTimes());
         pending.queue().historyChanged();
         tracker.restore(past.usage(), timestamp());
-        changed = true;
+        starts.queueChanged();
     }
 
     /** Returns the detector of recurring jobs, to which the caller may add past runs. Any thread may call this. */
@@ -273,9 +296,7 @@ public final class ClusterQueue {
         return preallocator.recurringJobs();
     }
 
-    /**
-     * Returns the recurring jobs that are expected, with the nodes that are kept for them. Any thread may call this.
-     */
+    /** Returns the recurring jobs that are expected, with the nodes that are kept for them. */
     public List<PreallocatedNodes> preallocated() {
         return preallocator.published();
     }
@@ -292,10 +313,12 @@ public final class ClusterQueue {
 
     /** Returns when {@link #plan} next has work if nothing changes, or {@link Long#MAX_VALUE} if it never has. */
     public long nextPlanMillis() {
-        if (changed || passedAtRelease != tracker.releaseCount()) {
+        if (starts.hasNews()) {
             return now;
         }
-        long timed = Math.min(Math.min(wakeAt, preallocator.dueAt()), Math.min(calendarChangeAt, refreshAt));
+        long timed = Math.min(
+                Math.min(preallocator.dueAt(), calendarChangeAt),
+                Math.min(replacements.wakeAt(), Math.min(starts.wakeAt(), growth.wakeAt())));
         long offset = tracker.state().meta().getWallOffsetMillis();
         return Math.min(
                 Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
@@ -309,7 +332,7 @@ public final class ClusterQueue {
 
     /** Returns when a preemption that had to wait for its turn is tried, or {@link Long#MAX_VALUE}. */
     public long nextPreemptionMillis() {
-        return preemptionDue ? nextPreemptionAt : Long.MAX_VALUE;
+        return preemptions.dueMillis();
     }
 
     /** Returns the timestamp at which an advance reservation next begins or ends, or {@link Long#MAX_VALUE}. */
@@ -325,81 +348,55 @@ public final class ClusterQueue {
         if (nextPlanMillis() > now) {
             return Optional.empty();
         }
-        if (Math.min(calendarChangeAt, refreshAt) <= timestamp()) {
-            refreshAt = Long.MAX_VALUE;
-            tracker.released();
+        ReservationCalendar calendar = advanceCalendar();
+        if (starts.hasNews()) {
+            preemptions.reconsider();
         }
+        long offers = offers();
+        long searches = parts.scheduler().searches();
+        long cuts = parts.budget().cuts();
+        Optional<Planned> planned = firstPlan(calendar, signals);
+        lastPlanStarted = planned.filter(some -> some.phase().startsJobs()).isPresent();
+        lastPass = new PassStatistics(
+                planned.map(some -> some.phase().name()).orElse(""),
+                (int) (offers() - offers),
+                (int) (parts.scheduler().searches() - searches),
+                parts.budget().cuts() != cuts);
+        return planned.map(some -> Plan.newBuilder()
+                .setScheduler(Names.SCHEDULER_DEFAULT)
+                .setSeenRevision(tracker.state().revision())
+                .setMode(PlanMode.PLAN_MODE_PER_GROUP)
+                .addAllGangs(some.gangs())
+                .build());
+    }
+
+    private record Planned(Phase phase, List<GangPlacement> gangs) {}
+
+    private Optional<Planned> firstPlan(ReservationCalendar calendar, NodeSignals signals) {
+        for (Phase phase : phases) {
+            List<GangPlacement> gangs =
+                    phase.planner().apply(new Phase.Input(now, calendar, head(), signals, lastPlanStarted));
+            if (!gangs.isEmpty()) {
+                return Optional.of(new Planned(phase, gangs));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the present reservation windows. If one has begun or ended, all blocked jobs are examined again. */
+    private ReservationCalendar advanceCalendar() {
+        if (calendarChangeAt <= timestamp()) {
+            starts.recheckAll();
+        }
+        starts.recheckIfDue(timestamp());
         ReservationCalendar calendar = tracker.calendar(timestamp());
         calendarChangeAt = calendar.nextChange();
-        preemptionDue |= (changed || passedAtRelease != tracker.releaseCount()) && canPreempt();
-        boolean preemptionLate =
-                preemptionDue && now >= nextPreemptionAt + PREEMPTION_INTERVAL_MILLIS && lastPlanStarted;
-        List<GangPlacement> gangs = replacements.place(calendar, head, signals);
-        gangs = gangs.isEmpty() && lastPlanStarted ? successors.nominate(calendar) : gangs;
-        gangs = gangs.isEmpty() && preemptionLate ? preempt(calendar) : gangs;
-        gangs = gangs.isEmpty() ? start(calendar, signals) : gangs;
-        wakeAt = Math.min(wakeAt, replacements.wakeAt());
-        lastPlanStarted = !gangs.isEmpty();
-        gangs = gangs.isEmpty() ? successors.nominate(calendar) : gangs;
-        gangs = gangs.isEmpty() ? brokenSlices.forQueuedJob(calendar, head) : gangs;
-        gangs = gangs.isEmpty() && preemptionDue && now >= nextPreemptionAt ? preempt(calendar) : gangs;
-        if (gangs.isEmpty()) {
-            gangs = growth.grow(calendar, head, signals);
-            wakeAt = Math.min(wakeAt, growth.wakeAt());
-        }
-        return Optional.of(gangs)
-                .filter(some -> !some.isEmpty())
-                .map(some -> Plan.newBuilder()
-                        .setScheduler(Names.SCHEDULER_DEFAULT)
-                        .setSeenRevision(tracker.state().revision())
-                        .setMode(PlanMode.PLAN_MODE_PER_GROUP)
-                        .addAllGangs(some)
-                        .build());
+        return calendar;
     }
 
-    private boolean canPreempt() {
-        return !tracker.tree().created().isEmpty()
-                || tracker.rules().hasPreemption()
-                || !tracker.state().policy().reservations().isEmpty();
-    }
-
-    private List<GangPlacement> start(ReservationCalendar calendar, NodeSignals signals) {
-        SchedulingPass pass = new SchedulingPass(parts, calendar, signals);
-        List<PlannedGang> started = pass.run();
-        PassReservations reserved = pass.reservations();
-        if (!pass.isFull() || reserved.head().isPresent()) {
-            waits.setHeadFailure(reserved.headFailure());
-            head = reserved.head();
-        }
-        if (!started.isEmpty()) {
-            parts.heads().adopt(head);
-        }
-        changed = parts.budget().exceeded();
-        passedAtRelease = tracker.releaseCount();
-        wakeAt = parts.heads().wakeAt();
-        if (learns && !reserved.isEmpty() && size() > 1) {
-            wakeAt = Math.min(wakeAt, timestamp() + REORDER_MILLIS);
-        }
-        return started.isEmpty() ? parts.cordoned().place(calendar, head, signals) : dequeue(started);
-    }
-
-    private List<GangPlacement> preempt(ReservationCalendar calendar) {
-        List<GangPlacement> gangs = preemptor.clearReservedNodes(calendar);
-        gangs = gangs.isEmpty()
-                ? dequeue(preemptor.preempt(calendar, head).stream().toList())
-                : gangs;
-        growth.delays().preempting(tracker.state(), gangs, now);
-        preemptionDue = !gangs.isEmpty() || preemptor.isUnfinished();
-        nextPreemptionAt = gangs.isEmpty() ? now + PREEMPTION_INTERVAL_MILLIS : now;
-        return gangs;
-    }
-
-    private List<GangPlacement> dequeue(List<PlannedGang> started) {
-        List<GangPlacement> gangs = started.stream()
-                .map(gang -> gang.completed(pending.of(gang.job())))
-                .toList();
-        gangs.forEach(gang -> pending.remove(gang.getJobUid()));
-        return gangs;
+    /** Returns what the last call of {@link #plan} that had work has done. */
+    public PassStatistics lastPass() {
+        return lastPass;
     }
 
     /**
@@ -408,19 +405,14 @@ public final class ClusterQueue {
      * @param refused the message for each job that the ledger refused; these back off
      */
     public void planned(Plan plan, Map<String, String> refused) {
-        changed = true;
-        if (learns && size() > 0) {
-            refreshAt = Math.min(refreshAt, timestamp() + REASON_REFRESH_MILLIS);
-        }
+        starts.committed(timestamp());
         for (GangPlacement gang : plan.getGangsList()) {
             String uid = gang.getJobUid();
             Optional<Job> job = tracker.state().job(uid).map(JobEntry::job);
             if (refused.containsKey(uid) && job.isPresent()) {
-                backoff.refused(uid, now);
-                waits.setConflict(uid, refused.get(uid));
+                backoff.refused(uid, refused.get(uid), now);
             } else {
                 backoff.forget(uid);
-                waits.clearConflict(uid);
             }
             if (refused.containsKey(uid) || job.filter(JobGates::isSchedulable).isPresent()) {
                 tracker.released();
@@ -428,7 +420,7 @@ public final class ClusterQueue {
             job.ifPresent(this::update);
         }
         if (!refused.isEmpty()) {
-            nextPreemptionAt = now + PREEMPTION_INTERVAL_MILLIS;
+            preemptions.backOff(now);
         }
     }
 
@@ -437,9 +429,10 @@ public final class ClusterQueue {
      * simulations call this.
      */
     public boolean probeStart(Job job) {
-        Optional<BackfillReservation> before = head;
+        Optional<BackfillReservation> before = head();
         pending.put(job, now);
-        List<GangPlacement> gangs = start(tracker.calendar(timestamp()), NodeSignals.NONE);
+        List<GangPlacement> gangs =
+                starts.start(new Phase.Input(now, tracker.calendar(timestamp()), before, NodeSignals.NONE, false));
         if (!gangs.isEmpty()) {
             tracker.released();
         }
@@ -448,39 +441,43 @@ public final class ClusterQueue {
         return gangs.stream().anyMatch(gang -> gang.getJobUid().equals(job.getUid()));
     }
 
-    /** Returns the reserved nodes and resources that a running job must not use when it moves. */
-    public Reserved reservedAgainst(Job job) {
-        Reserved backfill = head.map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
-        Set<String> nodes = new TreeSet<>(backfill.nodes());
-        tracker.calendar(timestamp())
-                .closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job))
-                .forEach(window -> nodes.addAll(window.reservation().getNodesList()));
-        return new Reserved(nodes, backfill.consumables());
-    }
-
-    /** Returns, for each service, how many of its ready replicas a preemption waits for. Any thread may call this. */
-    public Map<String, Integer> blockedPreemptions() {
-        return preemptor.blocked().byService();
-    }
-
     /** Returns the present backfill reservation. */
     public Optional<BackfillReservation> head() {
-        return head;
+        return starts.head();
     }
 
-    /** Returns the explainer of why this queue's jobs wait. Any thread may call this. */
+    /** Returns the explainer of why the jobs wait at this moment. Any thread may use it. */
     public WaitExplainer waits() {
-        return waits;
+        return new WaitExplainer(
+                new WaitRecords(
+                        tracker.state(),
+                        now,
+                        pending.byUid(),
+                        starts.searches(),
+                        preemptions.blocked(),
+                        backoff.conflicts(),
+                        setAside()),
+                reasons);
     }
 
-    /** Returns a job's expected run time in milliseconds, if it is known. */
+    /** Returns what other threads may read of this moment. */
+    public PublishedQueue published() {
+        return new PublishedQueue(
+                waits(),
+                head(),
+                preallocated(),
+                preemptions.blocked().byService(),
+                setAside().size());
+    }
+
+    /** Returns a job's expected run time in milliseconds, if it is known. Any thread may call this. */
     public OptionalLong predict(Job job) {
         return JobFacts.predict(history, job);
     }
 
     /** Lists the first {@code limit} of the selected jobs. */
     public QueueSnapshot snapshot(Predicate<Job> selected, int limit) {
-        return new SnapshotBuilder(tracker, pending, timestamp()).build(now, history, head, selected, limit);
+        return new SnapshotBuilder(tracker, pending, timestamp()).build(now, history, head(), selected, limit);
     }
 
     /** Takes a {@link #snapshot} in which the only selected job is one that has not been submitted. */

@@ -8,8 +8,9 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -18,29 +19,29 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Places the queued jobs with {@code ignoreCordons} that a pass has left. Only its own view has cordoned nodes, so no other job can get
- * one. Quotas and reservations apply, and nothing is preempted. Not thread-safe, except for {@link #failure}.
+ * one. Quotas and reservations apply, and nothing is preempted. Not thread-safe.
  */
 final class CordonedStarts {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
-    private final Map<String, RequestClass.Failure> failures = new ConcurrentHashMap<>();
+    private final Map<String, SearchFailure> failures = new LinkedHashMap<>();
 
     CordonedStarts(UsageTracker tracker, PendingJobs pending) {
         this.tracker = tracker;
         this.pending = pending;
     }
 
-    /** Returns why such a job did not fit. The reason that the pass has found would blame the cordon. */
-    Optional<RequestClass.Failure> failure(String uid) {
-        return Optional.ofNullable(failures.get(uid));
+    /** Returns, by uid, why such jobs did not fit. The failure that the pass has found would blame the cordon. */
+    Map<String, SearchFailure> failures() {
+        return Map.copyOf(failures);
     }
 
     /** Places the jobs that fit, and takes them out of the queue. */
@@ -65,14 +66,16 @@ final class CordonedStarts {
             if (!gangs.isEmpty() && placements + entry.requests().places > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
                 break;
             }
-            QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
-                    .place(
-                            entry.gang(tracker),
-                            entry.accounts(),
-                            usage,
-                            OpenNodes.forStart(tracker, entry.job(), calendar, head));
+            QuotaPlacer.Result result = JobFailure.attribute(
+                    entry.job(),
+                    () -> new QuotaPlacer(scheduler, tracker)
+                            .place(
+                                    entry.gang(tracker),
+                                    entry.accounts(),
+                                    usage,
+                                    OpenNodes.forStart(tracker, entry.job(), calendar, head)));
             if (result.placement().isEmpty()) {
-                failures.put(entry.job().getUid(), explain(result.violation()));
+                failures.put(entry.job().getUid(), failure(result.violation()));
                 continue;
             }
             GangPlacement gang = result.placement().orElseThrow();
@@ -88,13 +91,10 @@ final class CordonedStarts {
         return gangs;
     }
 
-    private static RequestClass.Failure explain(Optional<TenantUsage.Violation> violation) {
-        return new RequestClass.Failure(
-                violation
-                        .map(TenantUsage.Violation::describe)
-                        .orElse("it ignores cordons, but its nodes are busy, reserved, in repair or not ready"),
-                violation.map(TenantUsage.Violation::waitReason).orElse(WaitReasons.of(WaitCode.WAIT_CODE_RESOURCES)),
-                violation,
-                false);
+    private static SearchFailure failure(Optional<TenantUsage.Violation> violation) {
+        return violation
+                .map(exceeded -> SearchFailure.exceeding(exceeded, false, SearchFailure.Limits.NONE))
+                .orElseGet(() ->
+                        SearchFailure.of(WaitReasons.of(WaitCode.WAIT_CODE_RESOURCES), SearchFailure.Limits.NONE));
     }
 }

@@ -16,6 +16,7 @@ import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
@@ -71,7 +72,10 @@ final class Growth {
         return delays;
     }
 
-    List<GangPlacement> grow(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
+    List<GangPlacement> grow(Phase.Input input) {
+        ReservationCalendar calendar = input.calendar();
+        Optional<BackfillReservation> head = input.head();
+        NodeSignals signals = input.signals();
         List<JobEntry> gangs = next(calendar.now());
         if (gangs.isEmpty()) {
             return List.of();
@@ -90,9 +94,11 @@ final class Growth {
                 break;
             }
             QuotaAccounts accounts = tracker.rules().accounts(job);
-            Optional<GangPlacement> possible = new QuotaPlacer(scheduler, tracker)
-                    .place(gang(job, joined(state, entry)), accounts, usage, untilItsEnd(entry, calendar, head))
-                    .placement();
+            Optional<GangPlacement> possible = JobFailure.attribute(
+                    job,
+                    () -> new QuotaPlacer(scheduler, tracker)
+                            .place(gang(job, joined(state, entry)), accounts, usage, untilItsEnd(entry, calendar, head))
+                            .placement());
             // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
             possible.ifPresent(placement -> usage.add(accounts, tracker.held(placement), 1, 0));
             ifWorthwhile(entry, possible, calendar.now()).ifPresent(grown::add);
@@ -114,12 +120,14 @@ final class Growth {
     private List<GangPlacement> moveSlice(
             List<JobEntry> gangs, ReservationCalendar calendar, Optional<BackfillReservation> head) {
         return gangs.stream()
-                .map(entry -> brokenSlices.toMove(
-                        entry,
-                        joined(tracker.state(), entry),
-                        staying -> gang(entry.job(), staying),
-                        () -> untilItsEnd(entry, calendar, head),
-                        calendar.now()))
+                .map(entry -> JobFailure.attribute(
+                        entry.job(),
+                        () -> brokenSlices.toMove(
+                                entry,
+                                joined(tracker.state(), entry),
+                                staying -> gang(entry.job(), staying),
+                                () -> untilItsEnd(entry, calendar, head),
+                                calendar.now())))
                 .filter(plan -> !plan.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -149,12 +157,13 @@ final class Growth {
                         tracker.state(),
                         entry,
                         calendar.now() - tracker.state().meta().getWallOffsetMillis()))
-                .flatMap(entry -> move
-                        .place(
+                .flatMap(entry -> JobFailure.attribute(
+                        entry.job(),
+                        () -> move.place(
                                 entry,
                                 gang(entry.job(), List.of()),
                                 scope(entry, JobFacts.limit(entry.job()), calendar, head),
-                                signals)
+                                signals))
                         .stream())
                 .limit(1)
                 .toList();

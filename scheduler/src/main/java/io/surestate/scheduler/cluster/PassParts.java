@@ -7,11 +7,7 @@ import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.PresentViews;
 
-/**
- * These collaborators of a {@link SchedulingPass} outlive it.
- *
- * @param explains whether failures get a reason and a code
- */
+/** These collaborators of a {@link SchedulingPass} outlive it. */
 record PassParts(
         UsageTracker tracker,
         PendingJobs pending,
@@ -19,7 +15,4 @@ record PassParts(
         PresentViews views,
         BackfillPlanner planner,
         HeadReservations heads,
-        SearchBudget budget,
-        WaitClassifier waits,
-        CordonedStarts cordoned,
-        boolean explains) {}
+        SearchBudget budget) {}

@@ -9,7 +9,7 @@ import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
-import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
@@ -34,7 +34,7 @@ final class PassReservations {
     private final Map<String, Long> reservedLimits = new LinkedHashMap<>();
 
     private Optional<BackfillReservation> head = Optional.empty();
-    private Optional<RequestClass.Failure> headFailure = Optional.empty();
+    private Optional<SearchFailure> headFailure = Optional.empty();
     private long headKey;
     private long quotaKey;
 
@@ -50,7 +50,7 @@ final class PassReservations {
         return head;
     }
 
-    Optional<RequestClass.Failure> headFailure() {
+    Optional<SearchFailure> headFailure() {
         return headFailure;
     }
 
@@ -125,13 +125,12 @@ final class PassReservations {
     }
 
     /** Reserves what a job lacked when its search failed, and returns whether that makes it the head. */
-    boolean reserve(
-            PendingJobs.Entry entry, RequestClass.Failure failure, List<PlannedGang> planned, boolean tentative) {
+    boolean reserve(PendingJobs.Entry entry, SearchFailure failure, List<PlannedGang> planned, boolean tentative) {
         if (failure.violation().isPresent()) {
             overQuota(entry, failure.violation().get());
             return false;
         }
-        if (failure.code().getCode() == WaitCode.WAIT_CODE_IMEX_CHANNEL) {
+        if (failure.is(WaitCode.WAIT_CODE_IMEX_CHANNEL)) {
             // Reserving nodes would not give the job a channel.
             return false;
         }

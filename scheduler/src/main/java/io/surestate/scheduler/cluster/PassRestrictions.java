@@ -7,6 +7,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.JobRange;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -114,7 +115,7 @@ final class PassRestrictions {
     }
 
     /** Returns the known failure of the class's jobs within a range, if they all have the same restrictions. */
-    Optional<RequestClass.Failure> failure(RequestClass requests, JobRange range) {
+    Optional<SearchFailure> failure(RequestClass requests, JobRange range) {
         Key shortest = shortest(requests, range);
         return shortest.equals(longest(requests, range))
                 ? requests.failure(tracker.releaseCount(), shortest)

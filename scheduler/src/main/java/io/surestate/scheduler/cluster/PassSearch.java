@@ -2,6 +2,8 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
@@ -9,8 +11,10 @@ import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -21,9 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Searches the nodes for the jobs of one {@link SchedulingPass}, and records each failure in the job's request class. Single use. */
 final class PassSearch {
+    private static final WaitReason NO_ROOM = WaitReasons.of(WaitCode.WAIT_CODE_RESOURCES);
+    private static final WaitReason INFEASIBLE = WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
+
     private final PassParts parts;
     private final UsageTracker tracker;
     private final NodeSignals signals;
@@ -32,7 +40,7 @@ final class PassSearch {
     private final PassRestrictions restrictions;
     private final ImageLocality imageLocality;
     private final ReplicaSpread replicas;
-    private final PlacementFailures failures;
+
     private final Map<PassRestrictions.Key, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<List<Object>, NodeScope> preferredScopes = new LinkedHashMap<>();
     private boolean shown;
@@ -51,7 +59,6 @@ final class PassSearch {
         this.restrictions = restrictions;
         this.replicas = new ReplicaSpread(tracker.state(), signals);
         this.imageLocality = new ImageLocality(tracker.state(), signals);
-        this.failures = new PlacementFailures(tracker, parts.scheduler(), parts.waits());
     }
 
     /** Returns a placement for the job if it fits. The scheduler then counts those resources as taken. */
@@ -60,8 +67,9 @@ final class PassSearch {
         PassRestrictions.Key key = restrictions.of(requests, job);
         if (!shown) {
             shown = true;
-            parts.scheduler().show(parts.views().of(tracker.state(), signals));
+            parts.scheduler().show(parts.views().of(tracker.state(), tracker.nodes(), signals));
         }
+        long began = parts.budget().nanos();
         NodeScope permitted = permitted(entry, job.requested(), key);
         QuotaPlacer.Result result = place(entry, job.requested(), key, permitted, now);
         if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
@@ -70,11 +78,12 @@ final class PassSearch {
             entry.limited()
                     .holdBack(result.violation().orElseThrow(), tracker, reservations.limitKey(entry.accounts()));
         } else if (result.placement().isEmpty()) {
-            failed(entry, key, permitted, result.violation());
+            failed(entry, job.requested(), key, permitted, result.violation());
         } else {
             requests.placed(tracker.inventoryChangeCount());
             replicas.placed(entry.job(), result.placement().get());
         }
+        parts.budget().searched(began, result.placement().isPresent());
         return result.placement();
     }
 
@@ -176,6 +185,7 @@ final class PassSearch {
 
     private void failed(
             PendingJobs.Entry entry,
+            long limit,
             PassRestrictions.Key key,
             NodeScope scope,
             Optional<TenantUsage.Violation> violation) {
@@ -186,28 +196,53 @@ final class PassSearch {
             requests.infeasibleAtInventory =
                     parts.planner().probeEmptyCluster(entry) ? -1 : tracker.inventoryChangeCount();
         }
-        boolean behindHead = key.isBehindHead();
+        SearchFailure.Limits limits = new SearchFailure.Limits(
+                key.isBehindHead(),
+                violation.isPresent() ? 0 : entry.gang(tracker).domainsMax(),
+                restrictions.closedTo(requests, limit),
+                restrictions.closedTo(requests, JobFacts.limit(entry.job())),
+                requests.excluded);
         requests.failed(
                 tracker.releaseCount(),
                 key,
-                parts.explains()
-                        ? violation
-                                .map(exceeded -> quotaFailure(exceeded, behindHead))
-                                .orElseGet(() -> failures.explain(
-                                        entry,
-                                        scope,
-                                        restrictions.closedTo(requests, JobFacts.limit(entry.job())),
-                                        behindHead))
-                        : new RequestClass.Failure("", WaitReasons.NONE, violation, behindHead));
+                violation.isPresent()
+                        ? SearchFailure.exceeding(violation.get(), countsJobsAhead(violation.get()), limits)
+                        : SearchFailure.of(code(entry, scope), limits));
     }
 
-    private RequestClass.Failure quotaFailure(TenantUsage.Violation exceeded, boolean behindHead) {
-        boolean byRunningJobs = reservations.quotaKey() == 0
-                || tracker.usage().total(exceeded.tenant()).clamped(exceeded.resource()) == exceeded.used();
-        return new RequestClass.Failure(
-                exceeded.describe() + (byRunningJobs ? "" : ", counting jobs ahead of it"),
-                exceeded.waitReason(),
-                Optional.of(exceeded),
-                behindHead);
+    private boolean countsJobsAhead(TenantUsage.Violation exceeded) {
+        return reservations.quotaKey() != 0
+                && tracker.usage().total(exceeded.tenant()).clamped(exceeded.resource()) != exceeded.used();
+    }
+
+    /** Tells apart only the causes on which a decision depends. */
+    private WaitReason code(PendingJobs.Entry entry, NodeScope scope) {
+        if (entry.requests().infeasibleAtInventory == tracker.inventoryChangeCount()) {
+            return INFEASIBLE;
+        }
+        return tracker.imex()
+                .filterFor(tracker.state(), entry.job())
+                .filter(filter -> !waitsForDomain(entry, scope.with(filter)))
+                .flatMap(filter -> exhaustedDomain(entry, scope, filter))
+                .map(domain -> WaitReasons.of(WaitCode.WAIT_CODE_IMEX_CHANNEL, domain))
+                .orElse(NO_ROOM);
+    }
+
+    private boolean waitsForDomain(PendingJobs.Entry entry, NodeScope scope) {
+        return entry.gang(tracker).domainsMax() > 0
+                && !parts.scheduler()
+                        .probe(entry.gangOnAnyDomains(tracker).smallest(), scope)
+                        .isEmpty();
+    }
+
+    /** Returns a domain in which the job would fit if that had a free IMEX channel. */
+    private Optional<String> exhaustedDomain(PendingJobs.Entry entry, NodeScope scope, ImexFilter filter) {
+        Optional<GangPlacement> placed =
+                parts.scheduler().take(entry.gang(tracker).smallest(), scope);
+        parts.scheduler().undo();
+        return placed.stream()
+                .flatMap(gang -> gang.getPlacementsList().stream())
+                .flatMap(task -> Stream.ofNullable(filter.domains().get(task.getNode())))
+                .findFirst();
     }
 }

@@ -1,11 +1,14 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pcollections.TreePMap;
 
 /**
- * Delays the jobs whose plans the ledger refuses. A race with another scheduler resolves on the next try, but a
- * disagreement between scheduler and ledger would fill the log. Not thread-safe.
+ * Delays the jobs whose plans the ledger refuses, and those that are set aside. A race with another scheduler resolves on the next try,
+ * but a disagreement between scheduler and ledger would fill the log. Not thread-safe.
  */
 final class PlanBackoff {
     private static final int TRIES_AT_ONCE = 3;
@@ -14,22 +17,47 @@ final class PlanBackoff {
     private static final int DOUBLINGS_MAX = 10;
 
     private final Map<String, Refused> byJob = new LinkedHashMap<>();
+    private TreePMap<String, String> conflicts = TreePMap.empty();
+    private SetAsideJobs setAside;
 
     private record Refused(int times, long untilMillis) {}
 
-    void refused(String jobUid, long nowMillis) {
+    PlanBackoff(SetAsideJobs setAside) {
+        this.setAside = setAside;
+    }
+
+    void refused(String jobUid, String message, long nowMillis) {
         int times = 1 + (byJob.containsKey(jobUid) ? byJob.get(jobUid).times() : 0);
         int doublings = Math.min(DOUBLINGS_MAX, times - TRIES_AT_ONCE);
         long wait = doublings < 0 ? 0 : Math.min(WAIT_MILLIS_MAX, WAIT_MILLIS_MIN << doublings);
         byJob.put(jobUid, new Refused(times, nowMillis + wait));
+        conflicts = conflicts.plus(jobUid, message);
+    }
+
+    /** Takes the latest version of a job, and returns whether it is still set aside. */
+    boolean isSetAside(Job job, long nowMillis) {
+        setAside = setAside.following(job, nowMillis);
+        return setAside.untilMillis(job.getUid()) != 0;
     }
 
     /** Returns the cluster time before which the job is not tried again, or 0. */
     long untilMillis(String jobUid) {
-        return byJob.containsKey(jobUid) ? byJob.get(jobUid).untilMillis() : 0;
+        return Math.max(
+                setAside.untilMillis(jobUid),
+                byJob.containsKey(jobUid) ? byJob.get(jobUid).untilMillis() : 0);
     }
 
     void forget(String jobUid) {
         byJob.remove(jobUid);
+        conflicts = conflicts.minus(jobUid);
+    }
+
+    /** Returns the ledger's message for each job whose last plan it refused, in a map that later changes leave as it is. */
+    Map<String, String> conflicts() {
+        return conflicts;
+    }
+
+    SetAsideJobs setAside() {
+        return setAside;
     }
 }

@@ -7,7 +7,7 @@ import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.job.JobArrivals;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.recurring.RecurringJob;
@@ -41,16 +41,17 @@ final class Preallocator {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final PreallocationPlanner planner;
-    private final RecurringJobs recurring = new RecurringJobs();
+    private final RecurringJobs recurring;
     private TenantTree tree = new TenantTree(List.of());
     private Set<String> tenants = Set.of();
     private long refreshedAt;
     private long refreshAt = Long.MAX_VALUE;
     private long refreshedAtRunUpdate;
     private long refreshedAtInventory;
-    private volatile List<PreallocatedNodes> published = List.of();
+    private List<PreallocatedNodes> published = List.of();
 
-    Preallocator(UsageTracker tracker, PendingJobs pending) {
+    Preallocator(UsageTracker tracker, PendingJobs pending, RecurringJobs recurring) {
+        this.recurring = recurring;
         this.tracker = tracker;
         this.pending = pending;
         this.planner = new PreallocationPlanner(tracker);
@@ -61,7 +62,6 @@ final class Preallocator {
         return recurring;
     }
 
-    /** Any thread may call this. */
     List<PreallocatedNodes> published() {
         return published;
     }
@@ -146,7 +146,7 @@ final class Preallocator {
                 .map(pending::of)
                 .filter(entry -> entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount()
                         && Optional.ofNullable(entry.requests().lastFailure)
-                                .flatMap(RequestClass.Failure::violation)
+                                .flatMap(SearchFailure::violation)
                                 .isEmpty())
                 .limit(OVERDUE_MAX)
                 .toList();

@@ -15,6 +15,7 @@ import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -61,7 +62,8 @@ final class Replacements {
     /**
      * Places the replacements of at most one gang, since each gang needs a view without its own suspect nominations.
      */
-    List<GangPlacement> place(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
+    List<GangPlacement> place(Phase.Input input) {
+        ReservationCalendar calendar = input.calendar();
         ClusterState state = tracker.state();
         wakeAt = Long.MAX_VALUE;
         for (PendingJob next : state.growing()) {
@@ -74,7 +76,8 @@ final class Replacements {
                 wakeAt = Math.min(wakeAt, due);
                 continue;
             }
-            Optional<GangPlacement> placed = place(entry.job(), scope(entry, calendar, head), signals);
+            Optional<GangPlacement> placed = JobFailure.attribute(
+                    entry.job(), () -> place(entry.job(), scope(entry, calendar, input.head()), input.signals()));
             if (placed.isPresent()) {
                 return List.of(placed.get());
             }

@@ -6,10 +6,12 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.Capacity;
 import io.surestate.scheduler.queue.JobRange;
@@ -105,6 +107,11 @@ final class SchedulingPass implements Capacity {
     @Override
     public boolean tryPlace(QueuedJob job) {
         PendingJobs.Entry entry = parts.pending().of(job);
+        return JobFailure.attribute(entry.job(), () -> tryLimits(entry, job));
+    }
+
+    /** Tries the job with its time limit, and then with the lower ones that it accepts. */
+    private boolean tryLimits(PendingJobs.Entry entry, QueuedJob job) {
         if (isPassedOver(entry)) {
             return false;
         }
@@ -144,7 +151,9 @@ final class SchedulingPass implements Capacity {
                 || restrictions.isBlocked(requests, restrictions.of(requests, job))) {
             return false;
         }
-        full = !planned.isEmpty() && placements + requests.places > LedgerLimits.PLACEMENTS_PER_PLAN_MAX;
+        full = !planned.isEmpty()
+                && (placements + requests.places > LedgerLimits.PLACEMENTS_PER_PLAN_MAX
+                        || parts.budget().isCommitDue());
         boolean withinBudget = parts.budget().allows(requests);
         if (!full && !withinBudget) {
             parts.budget().skipped();
@@ -173,6 +182,10 @@ final class SchedulingPass implements Capacity {
 
     @Override
     public void take(QueuedJob queued, long time) {
+        JobFailure.run(parts.pending().of(queued).job(), () -> take(queued));
+    }
+
+    private void take(QueuedJob queued) {
         GangPlacement placement = found.orElseThrow();
         QueuedJob job = placement.getTimeLimitMillis() == 0 ? queued : queued.withLimit(placement.getTimeLimitMillis());
         TenantUsage.Held taken = tracker.held(placement);
@@ -193,6 +206,10 @@ final class SchedulingPass implements Capacity {
     @Override
     public Optional<Reservation> reserve(QueuedJob job, long time, boolean tentative) {
         PendingJobs.Entry entry = parts.pending().of(job);
+        return JobFailure.attribute(entry.job(), () -> reserve(entry, job, tentative));
+    }
+
+    private Optional<Reservation> reserve(PendingJobs.Entry entry, QueuedJob job, boolean tentative) {
         if (isPassedOver(entry)) {
             return Optional.empty();
         }
@@ -203,8 +220,7 @@ final class SchedulingPass implements Capacity {
             return Optional.empty();
         }
         RequestClass requests = entry.requests();
-        Optional<RequestClass.Failure> failure =
-                requests.failure(tracker.releaseCount(), restrictions.of(requests, job));
+        Optional<SearchFailure> failure = requests.failure(tracker.releaseCount(), restrictions.of(requests, job));
         if (full || failure.isEmpty() || requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
             return Optional.empty();
         }
@@ -214,39 +230,6 @@ final class SchedulingPass implements Capacity {
         parts.pending().classes().stream()
                 .filter(other -> !restrictions.isBlocked(other))
                 .forEach(open::add);
-        return Optional.of(new AdmitsEveryJob());
-    }
-
-    @Override
-    public int freeAtMost() {
-        return Integer.MAX_VALUE;
-    }
-
-    /** Admits every job to {@link SchedulingPass#tryPlace(QueuedJob)}, which keeps the long ones off the reserved nodes. */
-    private static final class AdmitsEveryJob implements Reservation {
-        @Override
-        public long at() {
-            return Long.MAX_VALUE;
-        }
-
-        @Override
-        public long endOf(QueuedJob job, long time) {
-            return time + job.requested();
-        }
-
-        @Override
-        public boolean spares(QueuedJob job) {
-            return true;
-        }
-
-        @Override
-        public long spareAtMost() {
-            return Integer.MAX_VALUE;
-        }
-
-        @Override
-        public void spend(QueuedJob job) {
-            // The placement has already taken the nodes.
-        }
+        return Optional.of(Reservation.ENFORCED_BY_CAPACITY);
     }
 }

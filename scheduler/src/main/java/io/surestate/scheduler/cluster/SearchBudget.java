@@ -1,14 +1,19 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.scheduler.cluster.pending.RequestClass;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
- * Bounds the failed placement searches of one pass, since the leader also serves heartbeats. Of the classes that are
- * known to be feasible, the first in the queue are always searched, and the rest in turns. The other classes are new,
- * or did not fit the cluster before it changed. Thousands of them may be impossible, so they get a small share, and the
- * newest do not wait for the rest. Not thread-safe.
+ * Gives a pass its deadlines, so that a new job that fits does not wait for a long one. A pass that has placed a job ends soon after, for
+ * its plan to be committed. One that has spent its time on failed searches leaves most of the others to the next pass. Of the classes that
+ * are known to be feasible, the first in the queue are then still searched, and the rest in turns. The other classes are new, or did not
+ * fit the cluster before it changed. Thousands of them may be impossible, so they get a small share, and the newest do not wait for the
+ * rest. Not thread-safe.
  */
 final class SearchBudget {
+    private static final long FAILED_SEARCHES_NANOS_MAX = 50_000_000;
+    private static final long COMMIT_DELAY_NANOS_MAX = 20_000_000;
     private static final int FAILURES_PER_SHARE_MAX = 96;
     /** Proving a request impossible costs time in proportion to the nodes. */
     private static final int UNKNOWN_FEASIBILITY_NODE_VISITS_MAX = 4_000;
@@ -31,7 +36,18 @@ final class SearchBudget {
     /** Holds the {@link io.surestate.scheduler.cluster.usage.UsageTracker#releaseCount} at which the present round began. */
     private long roundStartedAtRelease;
 
+    private final LongSupplier monotonicNanos;
+    private long failedNanos;
+    private OptionalLong firstPlacedAt = OptionalLong.empty();
+    private long cuts;
+
+    SearchBudget(LongSupplier monotonicNanos) {
+        this.monotonicNanos = monotonicNanos;
+    }
+
     void beginPass(long releaseCount, int nodes, long classesCreated) {
+        failedNanos = 0;
+        firstPlacedAt = OptionalLong.empty();
         if (roundRobinFailures < FAILURES_PER_SHARE_MAX) {
             roundStartedAtRelease = releaseCount;
         }
@@ -45,7 +61,34 @@ final class SearchBudget {
         exceeded = false;
     }
 
+    long nanos() {
+        return monotonicNanos.getAsLong();
+    }
+
+    /** Records a search that began at these {@link #nanos}. */
+    void searched(long began, boolean placed) {
+        if (!placed) {
+            failedNanos += nanos() - began;
+        } else if (firstPlacedAt.isEmpty()) {
+            firstPlacedAt = OptionalLong.of(nanos());
+        }
+    }
+
+    /** Returns whether the pass must end, because the jobs that it has placed have waited long enough. */
+    boolean isCommitDue() {
+        boolean due = firstPlacedAt.isPresent() && nanos() - firstPlacedAt.getAsLong() > COMMIT_DELAY_NANOS_MAX;
+        cuts += due ? 1 : 0;
+        return due;
+    }
+
+    private boolean isPastDeadline() {
+        return failedNanos > FAILED_SEARCHES_NANOS_MAX;
+    }
+
     boolean allows(RequestClass requests) {
+        if (!isPastDeadline()) {
+            return true;
+        }
         return requests.wasFeasible()
                 ? headFailures < FAILURES_PER_SHARE_MAX
                         || (requests.failedAtRelease() < roundStartedAtRelease
@@ -56,6 +99,7 @@ final class SearchBudget {
     /** Records that the pass leaves out a search that the budget does not allow. */
     void skipped() {
         exceeded = true;
+        cuts++;
     }
 
     /** Counts a failed search. Call it before the class records the failure and its feasibility. */
@@ -64,9 +108,14 @@ final class SearchBudget {
             unknownFeasibilityFailures++;
         } else if (headFailures < FAILURES_PER_SHARE_MAX) {
             headFailures++;
-        } else {
+        } else if (isPastDeadline()) {
             roundRobinFailures++;
         }
+    }
+
+    /** Returns a number that grows whenever a deadline cuts a pass short. */
+    long cuts() {
+        return cuts;
     }
 
     /** Returns whether the pass left out some searches. */

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.JobRange;
@@ -95,7 +96,7 @@ final class SkippedJobs {
     private boolean isOverQuota(RequestClass requests, JobRange range) {
         return restrictions
                 .failure(requests, range)
-                .flatMap(RequestClass.Failure::violation)
+                .flatMap(SearchFailure::violation)
                 // A violation that shows only in a placement may give way to a lack of nodes.
                 .filter(violation -> !requests.exclusive && !QuotaPlacer.isDeviceClass(violation.resource()))
                 .filter(violation -> hasAllQuotas(requests.tenant())

@@ -9,6 +9,7 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -33,9 +34,10 @@ final class Successors {
     }
 
     /** Returns the nomination of at most one replica, and removes that replica from the queue. */
-    List<GangPlacement> nominate(ReservationCalendar calendar) {
+    List<GangPlacement> nominate(Phase.Input input) {
         for (Service service : ReadyReplicas.services(tracker.state()).values()) {
-            Optional<GangPlacement> gang = successor(service).flatMap(entry -> place(entry, calendar));
+            Optional<GangPlacement> gang = successor(service)
+                    .flatMap(entry -> JobFailure.attribute(entry.job(), () -> place(entry, input.calendar())));
             if (gang.isPresent()) {
                 pending.remove(gang.get().getJobUid());
                 return List.of(gang.get());

@@ -8,11 +8,6 @@ public enum Backfill {
         double key(QueueOrder order, QueuedJob job) {
             return 0;
         }
-
-        @Override
-        boolean admits(QueuedJob job, long now, Reservation reservation) {
-            return false;
-        }
     },
     /**
      * Jobs that end before the head's start are backfilled in arrival order. The head and its reservation stay fixed
@@ -22,11 +17,6 @@ public enum Backfill {
         @Override
         double key(QueueOrder order, QueuedJob job) {
             return 0;
-        }
-
-        @Override
-        boolean admits(QueuedJob job, long now, Reservation reservation) {
-            return now + job.requested() < reservation.at();
         }
     },
     /**
@@ -89,9 +79,4 @@ public enum Backfill {
 
     /** Returns the sort key for backfill, of which the lowest goes first. */
     abstract double key(QueueOrder order, QueuedJob job);
-
-    /** Returns whether a job that fits may start before the head. */
-    boolean admits(QueuedJob job, long now, Reservation reservation) {
-        return reservation.endOf(job, now) <= reservation.at() || reservation.spares(job);
-    }
 }

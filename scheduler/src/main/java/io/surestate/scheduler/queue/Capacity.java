@@ -14,12 +14,6 @@ public interface Capacity {
      */
     boolean tryPlace(QueuedJob job);
 
-    /**
-     * Returns an upper bound on the processors of a job that fits now, or {@link Integer#MAX_VALUE} if none is cheap to
-     * compute.
-     */
-    int freeAtMost();
-
     /** Starts a job that fits. */
     void take(QueuedJob job, long now);
 

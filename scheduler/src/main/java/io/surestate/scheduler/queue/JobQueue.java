@@ -212,7 +212,7 @@ public final class JobQueue {
     private void backfill(
             Head head, long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
         Reservation reservation = head.reservation();
-        boolean more = mayBackfill(now, capacity, reservation);
+        boolean more = reservation.admitsAny(sizes, now, backfill.usesSpare());
         if (!more) {
             return;
         }
@@ -222,21 +222,14 @@ public final class JobQueue {
             offers++;
             if (!entry.started
                     && job.id() != head.entry().job.id()
-                    && backfill.admits(job, now, reservation)
+                    && reservation.admits(job, now, backfill.usesSpare())
                     && capacity.tryPlace(job)) {
-                if (reservation.endOf(job, now) > reservation.at()) {
-                    reservation.spend(job);
-                }
+                reservation.started(job, now);
                 start(entry, now, capacity, started);
                 cursor.reorder();
-                more = mayBackfill(now, capacity, reservation);
+                more = reservation.admitsAny(sizes, now, backfill.usesSpare());
             }
         }
-    }
-
-    private boolean mayBackfill(long now, Capacity capacity, Reservation reservation) {
-        long spare = backfill.usesSpare() ? reservation.spareAtMost() : 0;
-        return sizes.any(capacity.freeAtMost(), reservation.at() - now, spare);
     }
 
     private void start(SortedJob entry, long now, Capacity capacity, List<QueuedJob> started) {

@@ -43,11 +43,6 @@ public final class ProcessorCapacity implements Capacity {
     }
 
     @Override
-    public int freeAtMost() {
-        return free;
-    }
-
-    @Override
     public void take(QueuedJob job, long now) {
         if (job.processors() > free) {
             throw new IllegalStateException("job " + job.id() + " does not fit");
@@ -118,7 +113,7 @@ public final class ProcessorCapacity implements Capacity {
     }
 
     /** A head's start, and the processors that it leaves over then. */
-    private static final class Spare implements Reservation {
+    final class Spare implements Reservation {
         private final long at;
         private final boolean predicted;
         private long left;
@@ -129,29 +124,27 @@ public final class ProcessorCapacity implements Capacity {
             this.left = left;
         }
 
-        @Override
-        public long at() {
+        long at() {
             return at;
         }
 
         @Override
-        public long endOf(QueuedJob job, long now) {
-            return now + (predicted ? job.predicted() : job.requested());
+        public boolean admits(QueuedJob job, long now, boolean mayOutlast) {
+            return mayOutlast ? endsInTime(job, now) || job.processors() <= left : now + job.requested() < at;
         }
 
         @Override
-        public boolean spares(QueuedJob job) {
-            return job.processors() <= left;
+        public boolean admitsAny(WaitingSizes waiting, long now, boolean mayOutlast) {
+            return waiting.any(free, at - now, mayOutlast ? left : 0);
         }
 
         @Override
-        public long spareAtMost() {
-            return left;
+        public void started(QueuedJob job, long now) {
+            left -= endsInTime(job, now) ? 0 : job.processors();
         }
 
-        @Override
-        public void spend(QueuedJob job) {
-            left -= job.processors();
+        private boolean endsInTime(QueuedJob job, long now) {
+            return now + (predicted ? job.predicted() : job.requested()) <= at;
         }
     }
 }

@@ -1,22 +1,22 @@
 package io.surestate.scheduler.queue;
 
-/** The backfill reservation for the head of a queue; valid for one pass. */
+/** Decides which jobs may start ahead of the head of a queue; valid for one pass. */
 public interface Reservation {
-    /** Returns when the head starts at the latest. */
-    long at();
-
-    /** Returns when the job would end if it started now, by the run times on which this reservation relies. */
-    long endOf(QueuedJob job, long now);
-
-    /** Returns whether the job can run beyond {@link #at} without delaying the head. */
-    boolean spares(QueuedJob job);
+    /** This admits every job, for a capacity whose {@link Capacity#tryPlace} itself keeps jobs off what is reserved. */
+    Reservation ENFORCED_BY_CAPACITY = (job, now, mayOutlast) -> true;
 
     /**
-     * Returns an upper bound on the processors of a job that {@link #spares} accepts, or {@link Integer#MAX_VALUE} if
-     * none is cheap to compute.
+     * Returns whether the job may start now if it fits.
+     *
+     * @param mayOutlast whether a job may keep running after the head has started
      */
-    long spareAtMost();
+    boolean admits(QueuedJob job, long now, boolean mayOutlast);
 
-    /** Accounts for a backfilled job that runs beyond {@link #at}. */
-    void spend(QueuedJob job);
+    /** Returns false only if none of these jobs can start now. */
+    default boolean admitsAny(WaitingSizes waiting, long now, boolean mayOutlast) {
+        return true;
+    }
+
+    /** Accounts for a job that it has admitted, and that starts. */
+    default void started(QueuedJob job, long now) {}
 }

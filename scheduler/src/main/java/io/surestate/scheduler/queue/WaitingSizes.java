@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** An index of pending jobs by width and length, to check quickly whether any could start. Not thread-safe. */
-final class WaitingSizes {
+public final class WaitingSizes {
     /** Counts the jobs by their processors, and then by their predicted run time. */
     private final TreeMap<Integer, TreeMap<Long, Integer>> counts = new TreeMap<>();
 

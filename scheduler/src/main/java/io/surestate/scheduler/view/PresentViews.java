@@ -37,10 +37,11 @@ public final class PresentViews {
         }
     }
 
-    public PlacementView of(ClusterState state, NodeSignals signals) {
+    /** @param nodes are those of the state */
+    public PlacementView of(ClusterState state, List<NodeEntry> nodes, NodeSignals signals) {
         List<NodeOffer> offers = new ArrayList<>(shown.size());
         int at = 0;
-        for (NodeEntry entry : state.nodes()) {
+        for (NodeEntry entry : nodes) {
             if (at == shown.size()) {
                 shown.add(Shown.of(entry, signals));
             } else if (!shown.get(at).holds(entry, signals)) {

@@ -91,17 +91,21 @@ class QueuePropertiesTest {
 
     @Tag("scheduling")
     @Property(tries = 10, seed = SEED)
-    void aQueueWithoutReasonsMakesTheSamePlans(@ForAll long seed) {
+    void readingReasonsChangesNoPlan(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
         TestCluster explaining = workload.cluster;
-        TestCluster silent = new TestCluster(
-                VirtualCluster.of(explaining.state()), ClusterQueue.withoutReasons(new SplittableRandom(1)));
+        TestCluster silent =
+                new TestCluster(VirtualCluster.of(explaining.state()), new ClusterQueue(new SplittableRandom(1)));
         for (int i = 0; i < 20; i++) {
             Job.Builder job = workload.nextJob();
             for (TestCluster cluster : List.of(explaining, silent)) {
                 cluster.submit(job, (1 + i % 7) * MINUTE);
                 cluster.pass(MINUTE);
             }
+            explaining
+                    .state()
+                    .pending()
+                    .forEach(waiting -> explaining.queue.waits().reason(waiting.uid()));
             assertThat(silent.running()).isEqualTo(explaining.running());
         }
     }

@@ -108,12 +108,12 @@ class JobQueueTest {
         queue.add(QueuedJob.requesting(1, 8, 0, 50, 2));
         assertThat(queue.pass(0, capacity)).extracting(QueuedJob::predicted).containsExactly(30L);
 
-        assertThat(capacity.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 0, false)
-                        .orElseThrow()
+        assertThat(((ProcessorCapacity.Spare) capacity.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 0, false)
+                                .orElseThrow())
                         .at())
                 .isEqualTo(30);
-        assertThat(capacity.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 30, false)
-                        .orElseThrow()
+        assertThat(((ProcessorCapacity.Spare) capacity.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 30, false)
+                                .orElseThrow())
                         .at())
                 .isEqualTo(100);
     }

@@ -77,11 +77,6 @@ final class Played {
             }
 
             @Override
-            public int freeAtMost() {
-                return capacity.freeAtMost();
-            }
-
-            @Override
             public void take(QueuedJob job, long now) {
                 capacity.take(job, now);
             }
@@ -89,7 +84,8 @@ final class Played {
             @Override
             public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
                 Reservation reservation = capacity.reserve(head, now, tentative).orElseThrow();
-                promises.computeIfAbsent(head.id(), absent -> new ArrayList<>()).add(reservation.at());
+                promises.computeIfAbsent(head.id(), absent -> new ArrayList<>())
+                        .add(((ProcessorCapacity.Spare) reservation).at());
                 return Optional.of(reservation);
             }
         };

@@ -29,11 +29,6 @@ final class CountedMachine implements Machine {
     }
 
     @Override
-    public int freeAtMost() {
-        return capacity.freeAtMost();
-    }
-
-    @Override
     public void take(QueuedJob job, long now) {
         capacity.take(job, now);
     }

@@ -78,7 +78,7 @@ public final class ReplayDriver {
 
     /** Creates a driver with the servers' policy. */
     public ReplayDriver(VirtualCluster cluster, ReplayHooks hooks) {
-        this(cluster, ClusterQueue.withoutReasons(new SplittableRandom(1)), hooks);
+        this(cluster, new ClusterQueue(new SplittableRandom(1)), hooks);
     }
 
     /** Creates a driver for a new queue, which may have another policy. */

@@ -75,11 +75,6 @@ public final class NodeMachine implements Machine {
     }
 
     @Override
-    public int freeAtMost() {
-        return counted.freeAtMost();
-    }
-
-    @Override
     public boolean tryPlace(QueuedJob job) {
         if (!counted.tryPlace(job) || unplaceable.contains(job.processors())) {
             return false;

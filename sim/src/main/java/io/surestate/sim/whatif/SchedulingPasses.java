@@ -1,6 +1,7 @@
 package io.surestate.sim.whatif;
 
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.wait.WaitExplainer;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;
 import java.util.LinkedHashMap;
@@ -22,9 +23,8 @@ final class SchedulingPasses {
         cluster.state().jobs().forEach(entry -> queue.update(entry.job()));
         scheduler.settle(plan -> {});
         Map<String, String> reasons = new LinkedHashMap<>();
-        cluster.state()
-                .pending()
-                .forEach(job -> queue.waits().reason(job.uid()).ifPresent(why -> reasons.put(job.uid(), why)));
+        WaitExplainer waits = queue.waits();
+        cluster.state().pending().forEach(job -> waits.reason(job.uid()).ifPresent(why -> reasons.put(job.uid(), why)));
         return reasons;
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The queued jobs with equal requests that count towards the same accounts. A class limit holds them back alike, without
- * dividing their {@link RequestClass} by user. Not thread-safe, except {@link #failure} and {@link #violation}.
+ * dividing their {@link RequestClass} by user. Not thread-safe.
  */
 public final class LimitedRequest {
     public record Key(RequestClass requests, QuotaAccounts accounts) {}
@@ -22,7 +22,7 @@ public final class LimitedRequest {
     /** Records when no victims would have freed the limit that holds its jobs back. */
     public long noVictimsAtRelease = -1;
 
-    private volatile Optional<RequestClass.Failure> failure = Optional.empty();
+    private Optional<SearchFailure> failure = Optional.empty();
     private long violatedAtRelease = -1;
 
     /** Identifies what was reserved for other jobs under its limits when one was exceeded, and is 0 if nothing was. */
@@ -37,12 +37,12 @@ public final class LimitedRequest {
     }
 
     /** Returns why a limit held these jobs back when they were last tried. */
-    public Optional<RequestClass.Failure> failure() {
+    public Optional<SearchFailure> failure() {
         return failure;
     }
 
     public Optional<TenantUsage.Violation> violation() {
-        return failure.flatMap(RequestClass.Failure::violation);
+        return failure.flatMap(SearchFailure::violation);
     }
 
     /**
@@ -91,11 +91,7 @@ public final class LimitedRequest {
     public void holdBack(TenantUsage.Violation exceeded, UsageTracker tracker, long behind) {
         boolean byRunningJobs = behind == 0
                 || tracker.usage().account(exceeded.holder()).clamped(exceeded.resource()) == exceeded.used();
-        failure = Optional.of(new RequestClass.Failure(
-                exceeded.describe() + (byRunningJobs ? "" : ", counting jobs ahead of it"),
-                exceeded.waitReason(),
-                Optional.of(exceeded),
-                false));
+        failure = Optional.of(SearchFailure.exceeding(exceeded, !byRunningJobs, SearchFailure.Limits.NONE));
         violatedAtRelease = tracker.releaseCount();
         violatedBehind = behind;
     }

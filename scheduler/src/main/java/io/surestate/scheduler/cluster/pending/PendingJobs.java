@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.pending;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.TimeLimits;
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.AvoidedNodes;
@@ -17,6 +18,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +26,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
-/** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
+/** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe. */
 public final class PendingJobs {
     /**
      * A job in the queue. One that names several partitions is there once for each.
@@ -43,6 +46,13 @@ public final class PendingJobs {
             DomainWait domainWait) {
         public QuotaAccounts accounts() {
             return limited.key.accounts();
+        }
+
+        /** Returns a copy with a request class of its own, which another thread may use with another tracker. */
+        public Entry detached(Set<String> excluded) {
+            RequestClass own = new RequestClass(requests.key, requests.serial);
+            own.excluded = excluded;
+            return new Entry(id, job, own, limited, alternative, hasImages, domainWait);
         }
 
         /** Returns the gang as it may start now. */
@@ -70,7 +80,7 @@ public final class PendingJobs {
 
     private final JobQueue queue;
     private final UsageTracker tracker;
-    private final Map<String, Entry> byUid = new ConcurrentHashMap<>();
+
     private final Map<String, List<Entry>> alternatives = new LinkedHashMap<>();
     private final Map<Long, Entry> byId = new LinkedHashMap<>();
     private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
@@ -80,6 +90,7 @@ public final class PendingJobs {
             Comparator.comparingLong((Entry entry) -> entry.domainWait().endMillis())
                     .thenComparingLong(Entry::id));
     private final Map<Long, Entry> ignoringCordons = new LinkedHashMap<>();
+    private PMap<String, Entry> byUid = HashTreePMap.empty();
     private long nextId;
     private long classesCreated;
     private boolean groups = true;
@@ -119,6 +130,23 @@ public final class PendingJobs {
         return Optional.ofNullable(byUid.get(uid));
     }
 
+    /** Returns the jobs by uid, in a map that later changes leave as it is. */
+    public Map<String, Entry> byUid() {
+        return byUid;
+    }
+
+    /** Returns a copy of the last failures, keyed by the {@link RequestClass} or the {@link LimitedRequest} that had them. */
+    public Map<Object, SearchFailure> failures() {
+        Map<Object, SearchFailure> failures = new IdentityHashMap<>(classes.size());
+        for (RequestClass requests : classes.values()) {
+            if (requests.lastFailure != null) {
+                failures.put(requests, requests.lastFailure);
+            }
+        }
+        byAccounts.values().forEach(limited -> limited.failure().ifPresent(failure -> failures.put(limited, failure)));
+        return failures;
+    }
+
     public Entry of(QueuedJob job) {
         return Objects.requireNonNull(byId.get(job.id()));
     }
@@ -132,7 +160,7 @@ public final class PendingJobs {
                         .map(moved -> entry(nextId++, moved, clusterMillis, true))
                         .toList();
         remove(job.getUid());
-        byUid.put(job.getUid(), entry);
+        byUid = byUid.plus(job.getUid(), entry);
         enqueue(entry);
         if (!others.isEmpty()) {
             alternatives.put(job.getUid(), others);
@@ -242,18 +270,27 @@ public final class PendingJobs {
         return ended;
     }
 
+    /** Removes the jobs that are planned to start, and returns their complete placements. */
+    public List<GangPlacement> dequeue(List<PlannedGang> started) {
+        List<GangPlacement> gangs =
+                started.stream().map(gang -> gang.completed(of(gang.job()))).toList();
+        gangs.forEach(gang -> remove(gang.getJobUid()));
+        return gangs;
+    }
+
     /** Removes a job, and returns whether it was queued. */
     public boolean remove(String uid) {
-        Entry entry = byUid.remove(uid);
+        Entry entry = byUid.get(uid);
         if (entry == null) {
             return false;
         }
-        dequeue(entry);
-        Objects.requireNonNullElse(alternatives.remove(uid), List.<Entry>of()).forEach(this::dequeue);
+        byUid = byUid.minus(uid);
+        remove(entry);
+        Objects.requireNonNullElse(alternatives.remove(uid), List.<Entry>of()).forEach(this::remove);
         return true;
     }
 
-    private void dequeue(Entry entry) {
+    private void remove(Entry entry) {
         byId.remove(entry.id());
         ignoringCordons.remove(entry.id());
         byDomainWait.remove(entry);

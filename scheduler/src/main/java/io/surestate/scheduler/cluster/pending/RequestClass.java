@@ -4,12 +4,10 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.JobGrant;
-import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queued jobs of one tenant with equal requests. They fit or fail alike, so a long queue costs one search per
- * class, and none until something is released. Not thread-safe, except {@link #lastFailure}.
+ * class, and none until something is released. Not thread-safe.
  *
  * <p>Results are cached. A field named {@code …AtInventory} holds the {@link UsageTracker#inventoryChangeCount} at
  * which a result was found, and one named {@code …AtRelease} the {@link UsageTracker#releaseCount}. The result is valid
@@ -40,23 +38,6 @@ public final class RequestClass {
      */
     public record Key(
             String tenant, JobSpec needs, Set<String> suspects, String qos, List<String> hungPaths, int domains) {}
-
-    /**
-     * Why a search failed.
-     *
-     * @param behindHead whether the backfill reservation was excluded
-     * @param domainsMax the limit on the gang's domains, or 0
-     */
-    public record Failure(
-            String reason,
-            WaitReason code,
-            Optional<TenantUsage.Violation> violation,
-            boolean behindHead,
-            int domainsMax) {
-        public Failure(String reason, WaitReason code, Optional<TenantUsage.Violation> violation, boolean behindHead) {
-            this(reason, code, violation, behindHead, 0);
-        }
-    }
 
     public final Key key;
     /** Classes are numbered as they are created. */
@@ -96,10 +77,10 @@ public final class RequestClass {
     /** Holds the suspect nodes if the class fits on the other nodes, and is empty otherwise. */
     public Set<String> excluded = Set.of();
 
-    public volatile @Nullable Failure lastFailure;
+    public @Nullable SearchFailure lastFailure;
 
     private final TreeMap<Long, Integer> jobsByLimit = new TreeMap<>();
-    private final Map<Object, Failure> failures = new LinkedHashMap<>();
+    private final Map<Object, SearchFailure> failures = new LinkedHashMap<>();
     private long failedAtRelease = NEVER;
     private long noVictimsAtRelease = NEVER;
     private int noVictimsPriority;
@@ -197,11 +178,11 @@ public final class RequestClass {
     }
 
     /** Returns the failure under these restrictions, if nothing was released since. */
-    public Optional<Failure> failure(long releaseCount, Object restrictions) {
+    public Optional<SearchFailure> failure(long releaseCount, Object restrictions) {
         return failedAtRelease == releaseCount ? Optional.ofNullable(failures.get(restrictions)) : Optional.empty();
     }
 
-    public void failed(long releaseCount, Object restrictions, Failure failure) {
+    public void failed(long releaseCount, Object restrictions, SearchFailure failure) {
         if (failedAtRelease != releaseCount || failures.size() >= FAILURES_KEPT) {
             failures.clear();
         }

@@ -6,29 +6,26 @@ import io.surestate.api.v1.Job;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import org.pcollections.TreePMap;
 
 /**
  * The preemptions that wait for the {@code minReady} of services. The service controller starts further replicas for them, after which
- * they go ahead. One thread changes it; any may read it.
+ * they go ahead. Immutable.
+ *
+ * @param byJob maps the uid of each waiting job to the number of ready replicas that it would preempt of each service
  */
-public final class BlockedPreemptions {
+public record BlockedPreemptions(TreePMap<String, Map<String, Integer>> byJob) {
+    static final BlockedPreemptions NONE = new BlockedPreemptions(TreePMap.empty());
+
     /** This key takes the place of a job's uid for the preemptions of advance reservations. */
     static final String RESERVATIONS = "";
 
-    /** Maps the uid of each waiting job to the number of ready replicas that it would preempt of each service. */
-    private final Map<String, Map<String, Integer>> byJob = new ConcurrentHashMap<>();
-
-    void set(String uid, Map<String, Integer> shortfalls) {
-        if (shortfalls.isEmpty()) {
-            byJob.remove(uid);
-        } else {
-            byJob.put(uid, shortfalls);
-        }
+    BlockedPreemptions with(String uid, Map<String, Integer> shortfalls) {
+        return shortfalls.isEmpty() ? without(uid) : new BlockedPreemptions(byJob.plus(uid, shortfalls));
     }
 
-    public void clear(String uid) {
-        byJob.remove(uid);
+    BlockedPreemptions without(String uid) {
+        return byJob.containsKey(uid) ? new BlockedPreemptions(byJob.minus(uid)) : this;
     }
 
     /** Returns, for each service, the most replicas that any blocked preemption needs. */

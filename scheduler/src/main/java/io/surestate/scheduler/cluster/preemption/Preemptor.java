@@ -12,6 +12,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.RequestClass;
@@ -43,7 +44,7 @@ public final class Preemptor {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
-    private final BlockedPreemptions blocked = new BlockedPreemptions();
+    private BlockedPreemptions blocked = BlockedPreemptions.NONE;
     private boolean unfinished;
 
     /** The allocations of a job on reserved nodes, and the first window that excludes it. */
@@ -56,6 +57,11 @@ public final class Preemptor {
 
     public BlockedPreemptions blocked() {
         return blocked;
+    }
+
+    /** Forgets that the job's preemption is blocked. */
+    public void forget(String uid) {
+        blocked = blocked.without(uid);
     }
 
     /** Returns whether the last call left jobs untried. */
@@ -105,7 +111,7 @@ public final class Preemptor {
                         .build());
             }
         }
-        blocked.set(BlockedPreemptions.RESERVATIONS, budgets.shortfalls());
+        blocked = blocked.with(BlockedPreemptions.RESERVATIONS, budgets.shortfalls());
         return gangs;
     }
 
@@ -133,10 +139,14 @@ public final class Preemptor {
                             .orElse(Reserved.NOTHING));
             NodeScope scope = tracker.imex().narrow(tracker.state(), entry.job(), permitted);
 
-            blocked.clear(entry.job().getUid());
+            forget(entry.job().getUid());
             for (int level : levels(job)) {
-                Optional<GangPlacement> gang = withinMinReady(
-                        entry.job(), new VictimSearch(tracker, scheduler, views, entry, scope, level), victims);
+                Optional<GangPlacement> gang = JobFailure.attribute(
+                        entry.job(),
+                        () -> withinMinReady(
+                                entry.job(),
+                                new VictimSearch(tracker, scheduler, views, entry, scope, level),
+                                victims));
                 if (gang.isPresent()) {
                     return Optional.of(new PlannedGang(job, gang.get()));
                 }
@@ -188,7 +198,7 @@ public final class Preemptor {
         }
         Optional<GangPlacement> other = search.among(granted);
         if (other.isEmpty()) {
-            blocked.set(job.getUid(), shortfalls);
+            blocked = blocked.with(job.getUid(), shortfalls);
         }
         return other;
     }

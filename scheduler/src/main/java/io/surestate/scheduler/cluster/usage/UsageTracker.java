@@ -45,6 +45,7 @@ public final class UsageTracker {
     private final CompletingJobs completing = new CompletingJobs();
     private final FewestDomains fewestDomains = new FewestDomains();
     private ClusterState state = ClusterState.empty();
+    private List<NodeEntry> inOrder = List.of();
     private QuotaMeter meter = new QuotaMeter(List.of());
     private TenantUsage usage = new TenantUsage(new TenantTree(List.of()));
     private Quantities capacity = Quantities.ZERO;
@@ -68,6 +69,11 @@ public final class UsageTracker {
 
     public ClusterState state() {
         return state;
+    }
+
+    /** Returns the state's nodes in their order, in a list that is much faster to walk through than the state's tree. */
+    public List<NodeEntry> nodes() {
+        return inOrder;
     }
 
     public QuotaMeter meter() {
@@ -94,6 +100,13 @@ public final class UsageTracker {
 
     public DecayedUsage past() {
         return past;
+    }
+
+    /** Returns a copy of the past usage in which nobody holds anything from now on, for a tracker that counts anew. */
+    public DecayedUsage idlePast(long now) {
+        DecayedUsage idle = past.copy();
+        past.tenants().forEach(share -> idle.use(share, Quantities.ZERO, now));
+        return idle;
     }
 
     public List<PreallocatedNodes> preallocated() {
@@ -209,9 +222,9 @@ public final class UsageTracker {
 
     private void followNodes(ClusterState next, long now) {
         // Entries are immutable and in the order of their names, so most are passed over without a look at them.
-        Iterator<NodeEntry> followed =
-                nodes.isEmpty() ? Collections.emptyIterator() : state.nodes().iterator();
-        for (NodeEntry entry : next.nodes()) {
+        Iterator<NodeEntry> followed = nodes.isEmpty() ? Collections.emptyIterator() : inOrder.iterator();
+        inOrder = List.copyOf(next.nodes());
+        for (NodeEntry entry : inOrder) {
             if (followed.hasNext() && followed.next().equals(entry)) {
                 continue;
             }
@@ -310,9 +323,7 @@ public final class UsageTracker {
 
     /** Returns the allocations that count towards usage, oldest first on each node. */
     public Stream<Allocation> allocations() {
-        return state.nodes().stream()
-                .flatMap(entry -> entry.allocations().stream())
-                .filter(UsageTracker::counts);
+        return inOrder.stream().flatMap(entry -> entry.allocations().stream()).filter(UsageTracker::counts);
     }
 
     public Quantities measure(Allocation allocation) {

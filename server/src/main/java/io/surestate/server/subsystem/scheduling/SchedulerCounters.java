@@ -64,10 +64,6 @@ public final class SchedulerCounters implements ApplyListeners {
         runningSinceNanos = OptionalLong.of(monotonicNanos);
     }
 
-    void addPass(long nanos) {
-        addPass(nanos, 0, 0, false);
-    }
-
     /** @param cutShort whether a deadline or a budget of searches ended the pass early */
     synchronized void addPass(long nanos, int jobsExamined, int searches, boolean cutShort) {
         long micros = nanos / NANOS_PER_MICRO;

@@ -15,6 +15,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.reason.RestartReason;
@@ -22,6 +23,7 @@ import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.summary.DomainSummaries;
+import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.controller.Planner;
@@ -39,31 +41,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the built-in scheduler on the leader: one plan at a time, committed as one command, then the next from the state
- * that it made. Only the leader loop calls it, except where a method says otherwise.
+ * that it made. The passes run in a {@link QueueWorker} on the planner's thread, so the leader loop only hands over news and
+ * proposes. Only the leader loop calls this class, except where a method says otherwise.
  */
 public final class SchedulingLoop implements Controller {
     /** This loop serves the jobs that name this scheduler. */
     public static final String SCHEDULER = Names.SCHEDULER_DEFAULT;
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingLoop.class);
-    /** A new leader loads its queue in steps, between which it serves heartbeats. */
-    private static final int LOADED_PER_POLL = 5_000;
-    /** After a pass that placed nothing the loop rests this many times as long, so that it leaves most time to requests. */
-    private static final int REST_FACTOR = 4;
-    /** The rest is no longer than this or the pass, since new jobs wait meanwhile. */
-    private static final long REST_NANOS_MAX = 200_000_000;
-    /** A pass this short needs no rest. */
-    private static final long SHORT_PASS_NANOS = 10_000_000;
     /** Reading history does not compete with a leader's start. */
     private static final long LEARN_AFTER_MILLIS = 3_000;
 
@@ -76,13 +72,13 @@ public final class SchedulingLoop implements Controller {
     private final SchedulerCounters counters;
     private final Executor reader;
     private final TelemetryCache telemetry;
-    private volatile Optional<ClusterQueue> queue = Optional.empty();
+    private volatile Optional<QueueWorker> worker = Optional.empty();
+    private UnaryOperator<NodeSignals> signals = UnaryOperator.identity();
     private volatile Map<String, NodeWait> nodeWaits = Map.of();
-    /** Holds the last uid that was loaded, and is empty once all are. */
-    private Optional<String> loadedTo = Optional.empty();
-
     private boolean planInFlight;
-    private long restUntilNanos;
+    private long offeredRevision;
+    private boolean hasNews;
+    private long nextRunMillis;
     private long learnAtMillis;
 
     /**
@@ -126,7 +122,7 @@ public final class SchedulingLoop implements Controller {
 
     /** Returns why a queued job did not fit when it was last tried, without what node pools add. Any thread may call this. */
     public Optional<String> queuedReason(String uid) {
-        return queue.flatMap(present -> present.waits().reason(uid));
+        return published().flatMap(queue -> queue.waits().reason(uid));
     }
 
     /** Returns the code of {@link #reason} for a job that is pending and not gated. It is empty unless this server leads. Any thread may call this. */
@@ -135,10 +131,11 @@ public final class SchedulingLoop implements Controller {
             return Optional.of(
                     WaitReasons.of(WaitCode.WAIT_CODE_SCHEDULER, job.getSpec().getScheduler()));
         }
-        return queue.map(present -> nodeWait(job.getUid())
-                .map(NodeWait::code)
-                .filter(code -> code.getCode() != WaitCode.WAIT_CODE_UNSPECIFIED)
-                .orElseGet(() -> present.waits().waitReason(job)));
+        return published()
+                .map(present -> nodeWait(job.getUid())
+                        .map(NodeWait::code)
+                        .filter(code -> code.getCode() != WaitCode.WAIT_CODE_UNSPECIFIED)
+                        .orElseGet(() -> present.waits().waitReason(job)));
     }
 
     /** Returns what this leader has counted. Any thread may call this. */
@@ -160,50 +157,67 @@ public final class SchedulingLoop implements Controller {
 
     /** Returns, for each service, how many of its ready replicas a preemption waits for. Any thread may call this. */
     public Map<String, Integer> blockedPreemptions() {
-        return queue.map(ClusterQueue::blockedPreemptions).orElse(Map.of());
+        return published().map(PublishedQueue::blockedPreemptions).orElse(Map.of());
     }
 
     /** Returns a job's expected run time in milliseconds. Any thread may call this. */
     public OptionalLong predict(Job job) {
-        return queue.map(present -> present.predict(job)).orElse(OptionalLong.empty());
+        return worker.map(present -> present.predict(job)).orElse(OptionalLong.empty());
     }
 
     /** Returns the detector of this term, which is empty unless this server leads. Any thread may call this. */
     public Optional<RecurringJobs> recurringJobs() {
-        return queue.map(ClusterQueue::recurringJobs);
+        return worker.map(QueueWorker::recurringJobs);
     }
 
     /** Returns the recurring jobs that are expected, with the nodes kept for them. Any thread may call this. */
     public List<PreallocatedNodes> preallocated() {
-        return queue.map(ClusterQueue::preallocated).orElse(List.of());
+        return published().map(PublishedQueue::preallocated).orElse(List.of());
     }
 
     /** Sums up the domains of a state with this leader's reservations. Any thread may call this, but the leader loop should not. */
     public TopologySummary topology(ClusterState state) {
+        Optional<PublishedQueue> queue = published();
         return DomainSummaries.of(
                 state,
-                at.clock().millis() + state.meta().getWallOffsetMillis(),
-                preallocated(),
-                queue.flatMap(ClusterQueue::head));
+                timestamp(state),
+                queue.map(PublishedQueue::preallocated).orElse(List.of()),
+                queue.flatMap(PublishedQueue::head));
     }
 
-    /** Reads the queue on the leader loop. Any thread may call this. Fails with {@link Refused} unless this server leads. */
+    /** Reads the queue between two passes. Any thread may call this. Fails with {@link Refused} unless this server leads. */
     public CompletableFuture<QueueSnapshot> snapshot(Function<ClusterQueue, QueueSnapshot> read) {
         return CompletableFuture.supplyAsync(
-                () -> {
-                    ClusterQueue present = queue.filter(any -> loadedTo.isEmpty())
-                            .orElseThrow(() -> Refused.of(
+                        () -> {
+                            QueueWorker present = worker.orElseThrow(() -> Refused.of(
                                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                                     "queue: not loaded yet (expected: a leader that has started)"));
-                    sync(present);
-                    return read.apply(present);
-                },
-                at.loop());
+                            offerNews(present);
+                            return present;
+                        },
+                        at.loop())
+                .thenCompose(present -> CompletableFuture.supplyAsync(() -> present.read(read), planner::betweenRuns));
     }
 
-    /** Returns what a running job that moves must leave to others. */
+    /** Returns what a running job that moves must leave to others. Any thread may call this. */
     PlacementView.Reserved reservedAgainst(Job job) {
-        return queue.map(present -> present.reservedAgainst(job)).orElse(PlacementView.Reserved.NOTHING);
+        ClusterState state = at.views().newest().state();
+        return published()
+                .map(queue -> queue.reservedAgainst(state, job, timestamp(state)))
+                .orElse(PlacementView.Reserved.NOTHING);
+    }
+
+    private Optional<PublishedQueue> published() {
+        return worker.map(QueueWorker::published);
+    }
+
+    private long timestamp(ClusterState state) {
+        return at.clock().millis() + state.meta().getWallOffsetMillis();
+    }
+
+    /** Changes the telemetry that passes see, with which a test injects faults into them. */
+    void wrapSignals(UnaryOperator<NodeSignals> wrapper) {
+        signals = wrapper;
     }
 
     @Override
@@ -214,11 +228,10 @@ public final class SchedulingLoop implements Controller {
     @Override
     public void begin(long term) {
         changes.enable(true);
-        counters.reset(at.clock().millis() + at.views().newest().state().meta().getWallOffsetMillis());
-        queue = Optional.of(new ClusterQueue(new SplittableRandom(1)));
-        loadedTo = Optional.of("");
+        counters.reset(timestamp(at.views().newest().state()));
+        worker = Optional.of(new QueueWorker(at, counters, planner::countFailure));
         planInFlight = false;
-        restUntilNanos = at.monotonicNanos().getAsLong();
+        offeredRevision = -1;
         boolean hasHistory = at.views().newest().state().meta().getFinishedJobs() > 0;
         learnAtMillis = hasHistory ? at.clock().millis() + LEARN_AFTER_MILLIS : Long.MAX_VALUE;
     }
@@ -226,76 +239,81 @@ public final class SchedulingLoop implements Controller {
     @Override
     public void end() {
         changes.enable(false);
-        queue = Optional.empty();
+        worker = Optional.empty();
+        counters.setJobsSetAside(0);
     }
 
     @Override
     public void poll() {
-        queue.ifPresent(present -> {
-            StateView view = sync(present);
-            loadedTo.ifPresent(uid -> load(present, view, uid));
-            if (at.clock().millis() >= learnAtMillis) {
+        worker.ifPresent(present -> {
+            offerNews(present);
+            long now = at.clock().millis();
+            if (now >= learnAtMillis) {
                 learnAtMillis = Long.MAX_VALUE;
-                learn(present, view);
+                learn(present);
             }
-            boolean rested = at.monotonicNanos().getAsLong() - restUntilNanos >= 0;
-            if (loadedTo.isEmpty()
-                    && !planInFlight
-                    && rested
-                    && present.nextPlanMillis() <= at.clock().millis()) {
-                plan(present, view);
+            if (!planInFlight && (hasNews || now >= nextRunMillis) && planner.isReady()) {
+                hasNews = false;
+                NodeSignals live = signals.apply(telemetry);
+                planner.plan(
+                        () -> present.run(state -> withUplinks(state, live)),
+                        run -> ran(present, run),
+                        defect -> hasNews = true);
             }
         });
     }
 
-    private StateView sync(ClusterQueue present) {
+    private void offerNews(QueueWorker present) {
         StateView view = at.views().newest();
-        present.follow(view.state(), at.clock().millis());
-        changes.takeUpTo(view.revision()).forEach(present::update);
-        return view;
-    }
-
-    private void load(ClusterQueue present, StateView view, String after) {
-        List<Job> jobs = view.state().jobsAfter(after).stream()
-                .limit(LOADED_PER_POLL)
-                .map(JobEntry::job)
-                .toList();
-        jobs.forEach(present::update);
-        loadedTo = jobs.size() < LOADED_PER_POLL
-                ? Optional.empty()
-                : Optional.of(jobs.get(jobs.size() - 1).getUid());
-    }
-
-    private void learn(ClusterQueue present, StateView view) {
-        long term = at.proposals().term();
-        long now = at.clock().millis() + view.state().meta().getWallOffsetMillis();
-        reader.execute(new HistoryScan(
-                at.views(), view, now, reader, past -> at.proposals().onLoop(term, () -> present.learn(past))));
-    }
-
-    private void plan(ClusterQueue present, StateView view) {
-        long began = at.monotonicNanos().getAsLong();
-        if (Rules.of(view.state().meta().getRulesList()).count(Rule.UPLINK)) {
-            telemetry.updateUplinks(view.state().nodes());
+        List<Job> changed = changes.takeUpTo(view.revision());
+        if (view.revision() != offeredRevision || !changed.isEmpty()) {
+            offeredRevision = view.revision();
+            present.offer(view.state(), changed);
+            hasNews = true;
         }
-        Optional<Plan> plan = present.plan(telemetry);
-        long ended = at.monotonicNanos().getAsLong();
-        counters.addPass(ended - began);
-        long excess = Math.max(0, ended - began - SHORT_PASS_NANOS);
-        restUntilNanos =
-                ended + (plan.isPresent() ? excess : Math.max(excess, Math.min(REST_NANOS_MAX, excess * REST_FACTOR)));
-        plan.ifPresent(some -> {
+    }
+
+    private void offer(QueueWorker present, Consumer<ClusterQueue> result) {
+        offerNews(present);
+        present.offer(result);
+        hasNews = true;
+    }
+
+    /** This runs on the planner's thread. */
+    private NodeSignals withUplinks(ClusterState state, NodeSignals live) {
+        if (Rules.of(state.meta().getRulesList()).count(Rule.UPLINK)) {
+            telemetry.updateUplinks(state.nodes());
+        }
+        return live;
+    }
+
+    private void learn(QueueWorker present) {
+        long term = at.proposals().term();
+        StateView view = at.views().newest();
+        reader.execute(new HistoryScan(
+                at.views(),
+                view,
+                timestamp(view.state()),
+                reader,
+                past -> at.proposals().onLoop(term, () -> offer(present, queue -> queue.learn(past)))));
+    }
+
+    private void ran(QueueWorker present, QueueWorker.Run run) {
+        nextRunMillis = run.nextRunMillis();
+        counters.setJobsSetAside(present.published().jobsSetAside());
+        run.plan().ifPresent(plan -> {
             planInFlight = true;
             at.proposals()
                     .propose(
                             Envelope.newBuilder()
-                                    .setCommitPlan(CommitPlan.newBuilder().setPlan(some)),
-                            (committed, failure) -> planned(present, some, committed, failure));
+                                    .setCommitPlan(CommitPlan.newBuilder().setPlan(plan)),
+                            (committed, failure) -> planned(present, plan, committed, failure));
         });
+        poll();
     }
 
     private void planned(
-            ClusterQueue present, Plan plan, @Nullable CommandOutcome committed, @Nullable Throwable failure) {
+            QueueWorker present, Plan plan, @Nullable CommandOutcome committed, @Nullable Throwable failure) {
         planInFlight = false;
         Map<String, String> refused = new HashMap<>();
         if (committed == null) {
@@ -311,8 +329,7 @@ public final class SchedulingLoop implements Controller {
                     .getConflictsList()
                     .forEach(conflict -> refused.put(conflict.getJobUid(), conflict.getMessage()));
         }
-        sync(present);
-        present.planned(plan, refused);
+        offer(present, queue -> queue.planned(plan, refused));
         if (committed != null) {
             poll();
         }

@@ -191,7 +191,7 @@ public final class TelemetryCache implements NodeSignals {
                 : own;
     }
 
-    /** Looks which domains of the fabric are busy, not more than once a second. Leader loop only. */
+    /** Looks which domains of the fabric are busy, not more than once a second. Only the scheduler's thread calls this. */
     public void updateUplinks(Collection<NodeEntry> nodes) {
         uplinks.check(nodes, monotonicNanos.getAsLong(), node -> of(node).getNetworkMilli());
     }

@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Estimates which innermost topology domains have a saturated uplink, from the NIC use of their nodes, with hysteresis.
- * Leader loop only, except {@link #isBusy}.
+ * Only the scheduler's thread calls it, except {@link #isBusy}.
  */
 final class Uplinks {
     private static final int FROM_MILLI = 600;

@@ -1,4 +1,4 @@
-package io.surestate.scheduler.cluster;
+package io.surestate.scheduler.cluster.wait;
 
 import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.WaitCode;
@@ -7,15 +7,13 @@ import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.DomainViews;
-import io.surestate.scheduler.view.NodeSignals;
-import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
@@ -30,36 +28,33 @@ final class WaitClassifier {
 
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
-    private final DefaultScheduler present = DefaultScheduler.probing();
-    private long shownAtRevision = -1;
+    private final DefaultScheduler present;
     private long impairedAtInventory = -1;
     private boolean impaired;
 
-    WaitClassifier(UsageTracker tracker, BackfillPlanner planner) {
+    /** @param present has been shown the nodes of the tracker's state */
+    WaitClassifier(UsageTracker tracker, DefaultScheduler present) {
         this.tracker = tracker;
-        this.planner = planner;
+        this.planner = new BackfillPlanner(tracker);
+        this.present = present;
     }
 
     /**
-     * Classifies a failure that no quota has caused.
+     * Classifies the failure of a job that would fit the empty cluster, and that no quota holds back.
      *
-     * @param closed the reservation windows that do not admit the job
-     * @param behindHead whether it may not use the backfill reservation
      * @param shortage the budget or fabric pool that alone keeps it from fitting
      */
-    WaitReason classify(
-            PendingJobs.Entry job, List<Window> closed, boolean behindHead, Optional<DomainAccount.Shortage> shortage) {
-        if (job.requests().infeasibleAtInventory == tracker.inventoryChangeCount()) {
-            return WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
-        }
+    WaitReason classify(PendingJobs.Entry job, SearchFailure.Limits limits, Optional<DomainAccount.Shortage> shortage) {
+        List<Window> closed = limits.closed();
         Optional<WaitReason> amount = tracker.state().domains().isEmpty()
                 ? Optional.empty()
                 : shortage.flatMap(found -> DomainViews.waitReason(tracker.state(), found));
         if (amount.isPresent()) {
             return amount.get();
         }
+        PendingGang gang = job.gangOnAnyDomains(tracker).smallest().withDomainsMax(limits.domainsMax());
         List<String> hung = job.requests().key.hungPaths();
-        if (!hung.isEmpty() && waitsForFileSystem(job, closed)) {
+        if (!hung.isEmpty() && waitsForFileSystem(job, gang, closed)) {
             return WaitReasons.of(WaitCode.WAIT_CODE_FILE_SYSTEM, hung.get(0));
         }
         refreshImpaired();
@@ -69,14 +64,13 @@ final class WaitClassifier {
                             ? WaitCode.WAIT_CODE_DEVICES_UNAVAILABLE
                             : WaitCode.WAIT_CODE_NODES_UNAVAILABLE);
         }
-        return filtered(job.gang(tracker).smallest(), closed)
-                .orElseGet(
-                        () -> WaitReasons.of(behindHead ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
+        return filtered(gang, closed)
+                .orElseGet(() -> WaitReasons.of(
+                        limits.behindHead() ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
     }
 
     /** Returns whether the nodes that reach its paths could never hold the job, or it would fit now on the others. */
-    private boolean waitsForFileSystem(PendingJobs.Entry job, List<Window> closed) {
-        PendingGang gang = job.gang(tracker).smallest();
+    private boolean waitsForFileSystem(PendingJobs.Entry job, PendingGang gang, List<Window> closed) {
         return !planner.probeUsableHardware(job)
                 || (!probeOutside(gang, closed) && probeOutside(gang.ignoringHungPaths(), closed));
     }
@@ -127,10 +121,6 @@ final class WaitClassifier {
     }
 
     private boolean probeOutside(PendingGang gang, List<Window> closed) {
-        if (shownAtRevision != tracker.state().revision()) {
-            shownAtRevision = tracker.state().revision();
-            present.show(PlacementViews.of(tracker.state(), NodeSignals.NONE, Reserved.NOTHING));
-        }
         return !present.probe(gang, NodeScope.outside(closed)).isEmpty();
     }
 }

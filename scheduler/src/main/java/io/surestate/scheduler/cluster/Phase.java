@@ -1,0 +1,44 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.view.NodeSignals;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One way in which the queue can make a plan. {@link ClusterQueue#plan} asks its phases in order, and the first one that has something to
+ * propose makes the plan.
+ *
+ * @param startsJobs whether its plan counts as a start for {@link Input#followsStart}
+ * @param planner returns the gangs of the plan, or none
+ */
+record Phase(String name, boolean startsJobs, Function<Input, List<GangPlacement>> planner) {
+    /**
+     * What a phase plans from, besides the state.
+     *
+     * @param head the backfill reservation, as the earlier phases have left it
+     * @param followsStart whether the previous plan started jobs. While that goes on, the phases behind the starts get no turn
+     */
+    record Input(
+            long clusterMillis,
+            ReservationCalendar calendar,
+            Optional<BackfillReservation> head,
+            NodeSignals signals,
+            boolean followsStart) {}
+
+    static Phase starting(String name, Function<Input, List<GangPlacement>> planner) {
+        return new Phase(name, true, planner);
+    }
+
+    static Phase atRest(String name, Function<Input, List<GangPlacement>> planner) {
+        return new Phase(name, false, planner);
+    }
+
+    Phase onlyIf(Predicate<Input> due) {
+        return new Phase(name, startsJobs, input -> due.test(input) ? planner.apply(input) : List.of());
+    }
+}

@@ -1,0 +1,126 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.pending.PlannedGang;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.cluster.wait.WaitRecords;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The phase that starts queued jobs on free resources, with one {@link SchedulingPass} at a time. It keeps the backfill reservation, and
+ * knows when the next pass is due. Not thread-safe.
+ */
+final class Starts {
+    /** A start frees nothing, but it can be a victim, and moves the reservation. So the blocked jobs are examined again this much later. */
+    private static final long RECHECK_MILLIS = 1_000;
+
+    /**
+     * Time alone changes who is behind a reservation and who may use it: shares drift, jobs become overdue, predictions
+     * expire. So while anything is reserved, a pass runs this often.
+     */
+    private static final long REORDER_MILLIS = 5_000;
+
+    private final PassParts parts;
+    private final UsageTracker tracker;
+    private final CordonedStarts cordoned;
+    private final boolean hasTimers;
+
+    private Optional<BackfillReservation> head = Optional.empty();
+    private Optional<SearchFailure> headFailure = Optional.empty();
+    private List<PlannedGang> uncommitted = List.of();
+    private Optional<WaitRecords.Searches> searches = Optional.empty();
+    private long passes;
+    private boolean changed;
+    private long passedAtRelease = -1;
+    private long wakeAt = Long.MAX_VALUE;
+    private long recheckAt = Long.MAX_VALUE;
+
+    /** @param hasTimers whether passes also run while nothing changes, which an estimate does without */
+    Starts(PassParts parts, boolean hasTimers) {
+        this.parts = parts;
+        this.tracker = parts.tracker();
+        this.cordoned = new CordonedStarts(tracker, parts.pending());
+        this.hasTimers = hasTimers;
+    }
+
+    /** Notes that the queued jobs are no longer those of the last pass. */
+    void queueChanged() {
+        changed = true;
+    }
+
+    /** Returns whether the queue has changed, or something was released, since the last pass. */
+    boolean hasNews() {
+        return changed || passedAtRelease != tracker.releaseCount();
+    }
+
+    /** Returns the timestamp at which a pass is due even without news. */
+    long wakeAt() {
+        return Math.min(wakeAt, recheckAt);
+    }
+
+    /** Has the next pass examine the blocked jobs again, if that is due after a start. */
+    void recheckIfDue(long timestamp) {
+        if (recheckAt <= timestamp) {
+            recheckAll();
+        }
+    }
+
+    void recheckAll() {
+        recheckAt = Long.MAX_VALUE;
+        tracker.released();
+    }
+
+    /** Notes that the ledger has decided on a plan of any phase. */
+    void committed(long timestamp) {
+        changed = true;
+        uncommitted = List.of();
+        if (hasTimers && parts.pending().size() > 0) {
+            recheckAt = Math.min(recheckAt, timestamp + RECHECK_MILLIS);
+        }
+    }
+
+    List<GangPlacement> start(Phase.Input input) {
+        SchedulingPass pass = new SchedulingPass(parts, input.calendar(), input.signals());
+        uncommitted = pass.run();
+        passes++;
+        searches = Optional.empty();
+        PassReservations reserved = pass.reservations();
+        if (!pass.isFull() || reserved.head().isPresent()) {
+            headFailure = reserved.headFailure();
+            head = reserved.head();
+        }
+        if (!uncommitted.isEmpty()) {
+            parts.heads().adopt(head);
+        }
+        changed = parts.budget().exceeded();
+        passedAtRelease = tracker.releaseCount();
+        wakeAt = parts.heads().wakeAt();
+        if (hasTimers && !reserved.isEmpty() && parts.pending().size() > 1) {
+            wakeAt = Math.min(wakeAt, input.calendar().now() + REORDER_MILLIS);
+        }
+        return uncommitted.isEmpty()
+                ? cordoned.place(input.calendar(), head, input.signals())
+                : parts.pending().dequeue(uncommitted);
+    }
+
+    Optional<BackfillReservation> head() {
+        return head;
+    }
+
+    /** Continues with the reservation of another queue. */
+    void adopt(Optional<BackfillReservation> reservation) {
+        head = reservation;
+        parts.heads().adopt(reservation);
+    }
+
+    /** Returns what the last pass has found. It copies that once for each pass. */
+    WaitRecords.Searches searches() {
+        WaitRecords.Searches last = searches.orElseGet(() -> new WaitRecords.Searches(
+                passes, parts.pending().failures(), cordoned.failures(), head, headFailure, List.of()));
+        searches = Optional.of(last);
+        return last.with(uncommitted);
+    }
+}

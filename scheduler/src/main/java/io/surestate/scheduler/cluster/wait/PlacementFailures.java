@@ -1,0 +1,193 @@
+package io.surestate.scheduler.cluster.wait;
+
+import io.surestate.api.WaitReasons;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
+import io.surestate.scheduler.cluster.reason.ExceededBudgetReason;
+import io.surestate.scheduler.cluster.reason.Fragmentation;
+import io.surestate.scheduler.cluster.reason.QuarantineReason;
+import io.surestate.scheduler.cluster.reason.UnitsReason;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.ImexFilter;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.filter.OversizedNodesFilter;
+import io.surestate.scheduler.filter.ReservationFilter;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PresentViews;
+import io.surestate.statemachine.ledger.NodeEligibility;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the exact code and the text for a job that found no room. It has its own copy of the nodes, which it updates when they change, and
+ * looks up once what concerns the whole cluster. Not thread-safe.
+ */
+final class PlacementFailures {
+    private final UsageTracker tracker = new UsageTracker(new DecayedUsage(1));
+    private final PresentViews views = new PresentViews();
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private final WaitClassifier waits = new WaitClassifier(tracker, scheduler);
+    private final Map<List<Object>, NodeScope> scopes = new LinkedHashMap<>();
+    private Optional<WaitRecords.Version> shown = Optional.empty();
+    private Reserved reserved = Reserved.NOTHING;
+    private Optional<String> withheld = Optional.empty();
+    private Optional<String> quarantined = Optional.empty();
+    private Optional<DeviceConditionReason> unready = Optional.empty();
+
+    /** Makes the following answers refer to these records. */
+    void follow(WaitRecords records) {
+        if (shown.filter(records.version()::equals).isPresent()) {
+            return;
+        }
+        ClusterState state = records.state();
+        tracker.follow(state, records.clusterMillis() + state.meta().getWallOffsetMillis());
+        List<Allocation> planned = records.searches().uncommitted().stream()
+                .flatMap(gang -> gang.allocations(state).stream())
+                .toList();
+        scheduler.show(
+                planned.isEmpty()
+                        ? views.of(state, tracker.nodes(), NodeSignals.NONE)
+                        : new FutureViews(state, planned, true).after(List.of()));
+        shown = Optional.of(records.version());
+        reserved = records.searches().head().map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
+        scopes.clear();
+        withheld = Optional.empty();
+        quarantined = Optional.empty();
+        unready = Optional.empty();
+    }
+
+    WaitReason code(PendingJobs.Entry queued, SearchFailure failure) {
+        return diagnose(queued.detached(failure.limits().excluded()), failure).code();
+    }
+
+    /** Returns why the job does not fit, or empty if something was released since its search, and it fits now. */
+    Optional<String> text(PendingJobs.Entry queued, SearchFailure failure) {
+        PendingJobs.Entry entry = queued.detached(failure.limits().excluded());
+        NodeScope scope = scope(failure.limits());
+        if (fits(entry, failure.limits().domainsMax(), scope)) {
+            return Optional.empty();
+        }
+        Diagnosis found = diagnose(entry, failure);
+        if (found.code().getCode() == WaitCode.WAIT_CODE_DOMAIN_WAIT) {
+            return Optional.of("it would fit now on more domains");
+        }
+        List<Window> closed = failure.limits().closed();
+        List<Window> blamed =
+                closed.stream().filter(window -> isBlamed(window, found.code())).toList();
+        return Optional.of(
+                found.fragmentation().map(kind -> kind.describe() + "; ").orElse("")
+                        + reason(entry, scope, blamed, found.shortage())
+                        + (blamed.isEmpty() && !closed.isEmpty()
+                                ? "; besides, " + new ReservationFilter(closed).reason()
+                                : ""));
+    }
+
+    private record Diagnosis(
+            WaitReason code, Optional<Fragmentation> fragmentation, Optional<DomainAccount.Shortage> shortage) {}
+
+    private Diagnosis diagnose(PendingJobs.Entry entry, SearchFailure failure) {
+        NodeScope scope = scope(failure.limits());
+        if (failure.limits().domainsMax() > 0 && fits(entry, 0, scope)) {
+            return new Diagnosis(
+                    fragmented(WaitReasons.of(WaitCode.WAIT_CODE_DOMAIN_WAIT)), Optional.empty(), Optional.empty());
+        }
+        PendingGang gang = entry.gangOnAnyDomains(tracker);
+        Optional<DomainAccount.Shortage> shortage = scheduler.shortage(gang, scope);
+        WaitReason code = failure.is(WaitCode.WAIT_CODE_RESOURCES)
+                ? waits.classify(entry, failure.limits(), shortage)
+                : failure.code();
+        Optional<Fragmentation> fragmentation =
+                shortage.isEmpty() ? fragmentation(gang, scope, code) : Optional.empty();
+        return new Diagnosis(fragmentation.isPresent() ? fragmented(code) : code, fragmentation, shortage);
+    }
+
+    private boolean fits(PendingJobs.Entry entry, int domainsMax, NodeScope scope) {
+        return !scheduler
+                .probe(
+                        entry.gangOnAnyDomains(tracker).smallest().withDomainsMax(domainsMax),
+                        tracker.imex().narrow(tracker.state(), entry.job(), scope))
+                .isEmpty();
+    }
+
+    private NodeScope scope(SearchFailure.Limits limits) {
+        return scopes.computeIfAbsent(
+                List.of(limits.avoided(), limits.behindHead()),
+                same -> NodeScope.outside(limits.avoided()).without(limits.behindHead() ? reserved : Reserved.NOTHING));
+    }
+
+    /** A reason begins with a reservation only if the job would fit but for it. */
+    private static boolean isBlamed(Window window, WaitReason code) {
+        return window.preallocated()
+                ? code.getCode() == WaitCode.WAIT_CODE_PREALLOCATION
+                : code.equals(WaitReasons.of(WaitCode.WAIT_CODE_RESERVATION, window.name()));
+    }
+
+    /** A job that would fit on the backfill reservation waits for its turn, however scattered the other free nodes are. */
+    private Optional<Fragmentation> fragmentation(PendingGang gang, NodeScope scope, WaitReason code) {
+        boolean behindHead = code.getCode() == WaitCode.WAIT_CODE_PRIORITY;
+        if (gang.variants().isEmpty() || !(behindHead || code.getCode() == WaitCode.WAIT_CODE_RESOURCES)) {
+            return Optional.empty();
+        }
+        JobSpec request = gang.variants().get(0);
+        NodeScope allowed = gang.avoided().allowed(scope);
+        return Fragmentation.of(request, loose -> scheduler.fits(loose, allowed))
+                .filter(found ->
+                        !behindHead || !scheduler.fits(request, gang.avoided().allowed(NodeScope.ALL)));
+    }
+
+    private static WaitReason fragmented(WaitReason code) {
+        return code.toBuilder().setDetail(WaitCode.WAIT_CODE_FRAGMENTATION).build();
+    }
+
+    private String reason(
+            PendingJobs.Entry entry, NodeScope scope, List<Window> blamed, Optional<DomainAccount.Shortage> shortage) {
+        PendingGang gang = entry.gangOnAnyDomains(tracker);
+        if (gang.variants().isEmpty()) {
+            return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
+        }
+        withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
+        // The queue adds the backfill reservation, whose holder not every job of this class may know.
+        Stream<NodeFilter> oversized = Stream.of(gang.avoided().oversized())
+                .filter(nodes -> !nodes.isEmpty())
+                .map(OversizedNodesFilter::new);
+        String filtered = Stream.concat(
+                        Stream.concat(gang.avoided().hung().ifActive().stream(), oversized),
+                        NodeFilters.ofJob(blamed, gang.avoided().excluded(), Optional.empty()).stream())
+                .map(filter -> filter.reason() + "; on the other nodes, ")
+                .collect(Collectors.joining());
+        quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
+        unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
+        Optional<ImexFilter> imex = tracker.imex().filterFor(tracker.state(), entry.job());
+        String misfit = scheduler.reason(gang, imex.map(scope::with).orElse(scope), shortage);
+        return filtered
+                + imex.map(filter -> filter.reason() + "; on the other nodes, ").orElse("")
+                + Stream.of(
+                                misfit,
+                                ExceededBudgetReason.of(tracker.state(), entry.job(), misfit),
+                                withheld.orElseThrow(),
+                                QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
+                                unready.orElseThrow().describe(entry.job()))
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,127 @@
+package io.surestate.scheduler.cluster.wait;
+
+import io.surestate.api.WaitReasons;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Explains why the jobs of a queue wait, as of one moment. An answer may cost searches, so the scheduler's own thread never asks.
+ * Thread-safe.
+ */
+public final class WaitExplainer {
+    private static final String BUSY_DESPITE_CORDONS =
+            "it ignores cordons, but its nodes are busy, reserved, in repair or not ready";
+
+    private final WaitRecords records;
+    private final ReasonCache reasons;
+
+    /** @param reasons is shared by all explainers of one queue */
+    public WaitExplainer(WaitRecords records, ReasonCache reasons) {
+        this.records = records;
+        this.reasons = reasons;
+    }
+
+    /** Returns why a job did not fit when its request was last tried, or empty if it is not queued or was not tried yet. */
+    public Optional<String> reason(String uid) {
+        return records.setAside()
+                .reason(uid)
+                .or(() -> records.job(uid).flatMap(this::reason))
+                .or(() -> Optional.ofNullable(records.conflicts().get(uid)));
+    }
+
+    private Optional<String> reason(PendingJobs.Entry entry) {
+        return failure(entry)
+                .flatMap(failure -> cause(entry, failure)
+                        .map(cause -> domainWait(entry, failure) + cause + behindHead(entry.job(), failure)))
+                .map(text -> text
+                        + records.blocked()
+                                .reason(entry.job())
+                                .map(why -> "; " + why)
+                                .orElse(""));
+    }
+
+    private Optional<String> cause(PendingJobs.Entry entry, SearchFailure failure) {
+        if (failure.violation().isPresent()) {
+            return Optional.of(failure.violation().get().describe()
+                    + (failure.countsJobsAhead() ? ", counting jobs ahead of it" : ""));
+        }
+        return ignoresCordons(entry) ? Optional.of(BUSY_DESPITE_CORDONS) : reasons.text(records, entry, failure);
+    }
+
+    private static String domainWait(PendingJobs.Entry entry, SearchFailure failure) {
+        int domainsMax = failure.limits().domainsMax();
+        return domainsMax > 0 && entry.domainWait().isActive()
+                ? entry.domainWait().describe(domainsMax) + "; "
+                : "";
+    }
+
+    private String behindHead(Job job, SearchFailure failure) {
+        return records.searches()
+                .head()
+                .filter(other ->
+                        failure.limits().behindHead() && failure.violation().isEmpty())
+                .map(other -> "; " + other.filterFor(job).reason() + ": " + other.describe())
+                .orElse("");
+    }
+
+    /** Returns the code of the {@link #reason} of a job that is pending and not gated. It costs less than the text. */
+    public WaitReason waitReason(Job job) {
+        if (records.setAside().untilMillis(job.getUid()) != 0) {
+            return WaitReasons.of(WaitCode.WAIT_CODE_SCHEDULER_ERROR);
+        }
+        if (records.blocked().reason(job).isPresent()) {
+            return WaitReasons.of(WaitCode.WAIT_CODE_MIN_READY);
+        }
+        Optional<PendingJobs.Entry> queued = records.job(job.getUid());
+        boolean backsOff = queued.isEmpty() && job.getStatus().getNotBeforeMillis() != 0;
+        return queued.flatMap(entry -> failure(entry).map(failure -> code(entry, failure)))
+                .orElseGet(
+                        () -> WaitReasons.of(backsOff ? WaitCode.WAIT_CODE_RETRY_BACKOFF : WaitCode.WAIT_CODE_QUEUED));
+    }
+
+    private WaitReason code(PendingJobs.Entry entry, SearchFailure failure) {
+        return failure.is(WaitCode.WAIT_CODE_RESOURCES) && !ignoresCordons(entry)
+                ? reasons.code(records, entry, failure)
+                : failure.code();
+    }
+
+    private boolean ignoresCordons(PendingJobs.Entry entry) {
+        return records.searches().ignoringCordons().containsKey(entry.job().getUid());
+    }
+
+    private Optional<SearchFailure> failure(PendingJobs.Entry entry) {
+        WaitRecords.Searches searches = records.searches();
+        Job job = entry.job();
+        boolean isHead = searches.head()
+                .filter(head -> head.job().getUid().equals(job.getUid())
+                        && head.job()
+                                .getSpec()
+                                .getJobClass()
+                                .equals(job.getSpec().getJobClass()))
+                .isPresent();
+        return records.failureOf(entry.limited())
+                .or(() -> Optional.ofNullable(searches.ignoringCordons().get(job.getUid())))
+                .or(() -> isHead ? searches.headFailure() : records.failureOf(entry.requests()));
+    }
+
+    /** Returns the maximum quota or class limit that a queued job exceeded when its request was last tried. */
+    public Optional<TenantUsage.Violation> violation(String uid) {
+        return records.job(uid)
+                .flatMap(entry -> records.failureOf(entry.limited()).or(() -> records.failureOf(entry.requests())))
+                .flatMap(SearchFailure::violation);
+    }
+
+    /** Returns the nodes that a queued job waits to avoid, as of when its request was last tried. */
+    public Set<String> excluded(String uid) {
+        return records.job(uid)
+                .flatMap(entry -> records.failureOf(entry.requests()))
+                .map(failure -> failure.limits().excluded())
+                .orElse(Set.of());
+    }
+}
