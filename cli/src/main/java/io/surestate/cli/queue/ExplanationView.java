@@ -43,6 +43,7 @@ public final class ExplanationView {
         why.getWaitsForList().stream()
                 .filter(what -> !why.getReason().endsWith(what))
                 .forEach(what -> head.row("Starts after:", what));
+        head.pair("Queue as of:", why.getForecastAgeMillis() == 0 ? "" : ago(why.getForecastAgeMillis()));
         return head + (why.getConstraintsCount() == 0 ? "" : "\n" + constraints(why)) + RoutingText.offers(reply);
     }
 
@@ -56,6 +57,11 @@ public final class ExplanationView {
                     effect.getExcludedNodes() + " of " + Words.counted(why.getNodes(), "node"));
         }
         return table.toString();
+    }
+
+    /** Rounds the age of a forecast up to whole seconds. */
+    static String ago(long millis) {
+        return Ages.length((millis + 999) / 1_000 * 1_000) + " ago";
     }
 
     static String start(StartBasis basis, long millis, Ages ages) {

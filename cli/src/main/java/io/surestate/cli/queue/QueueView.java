@@ -41,6 +41,10 @@ final class QueueView {
         if (queue.getPendingRegionJobs() > 0) {
             parts.add(regionJobs(queue));
         }
+        if (queue.getForecastAgeMillis() > 0) {
+            parts.add("As of " + ExplanationView.ago(queue.getForecastAgeMillis())
+                    + "; newer changes are not included.\n");
+        }
         return String.join("\n", parts);
     }
 

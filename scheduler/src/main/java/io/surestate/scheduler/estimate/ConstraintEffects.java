@@ -35,9 +35,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Counts the nodes that each constraint of a job excludes on its own. Single use. */
+/** Counts the nodes that each constraint of a job excludes on its own. One instance serves all jobs of a state. Not thread-safe. */
 final class ConstraintEffects {
 
     static final String QUARANTINE = "quarantine";
@@ -47,13 +48,41 @@ final class ConstraintEffects {
     private final PlacementView view;
     private final List<NodeRow> free;
     private final List<NodeRow> empty;
+    private final Probe now;
+    private final Probe whenEmpty;
+    private final Supplier<Probe> usable;
     private final List<ConstraintEffect> effects = new ArrayList<>();
+
+    /** Tries placements on one view, which it shows to its scheduler only once. */
+    private static final class Probe {
+        private final Supplier<DefaultScheduler> scheduler;
+
+        Probe(PlacementView view) {
+            scheduler = new Lazy<>(() -> {
+                DefaultScheduler probing = DefaultScheduler.probing();
+                probing.show(view);
+                return probing;
+            });
+        }
+
+        boolean fits(PendingGang gang, NodeScope scope) {
+            boolean fits = scheduler.get().take(gang, scope).isPresent();
+            if (fits) {
+                scheduler.get().undo();
+            }
+            return fits;
+        }
+    }
 
     ConstraintEffects(ClusterState state) {
         this.state = state;
         this.view = PlacementViews.of(state, NodeSignals.NONE, Reserved.NOTHING);
         this.free = rows(view);
-        this.empty = rows(PlacementViews.empty(state));
+        PlacementView emptyView = PlacementViews.empty(state);
+        this.empty = rows(emptyView);
+        this.now = new Probe(view);
+        this.whenEmpty = new Probe(emptyView);
+        this.usable = new Lazy<>(() -> new Probe(PlacementViews.usable(state)));
     }
 
     private static List<NodeRow> rows(PlacementView view) {
@@ -67,6 +96,7 @@ final class ConstraintEffects {
 
     /** @param filters the filters that apply to the whole job */
     List<ConstraintEffect> of(Job job, List<NodeFilter> filters) {
+        effects.clear();
         if (free.size() < empty.size()) {
             add("nodeState", "", "ready and not cordoned", empty.size() - free.size());
         }
@@ -83,12 +113,21 @@ final class ConstraintEffects {
                 .limit(LISTED_MAX)
                 .forEach(this::addGroup);
         filters.forEach(filter -> add(filter, "", free));
-        return effects;
+        return List.copyOf(effects);
     }
 
     /** Returns whether the job fits on what is free in the scope, whatever else waits. */
     boolean fits(Job job, NodeScope scope) {
-        return fits(job, view, scope);
+        return now.fits(gang(job), scope);
+    }
+
+    boolean fitsEmptyCluster(Job job) {
+        return whenEmpty.fits(gang(job), NodeScope.ALL);
+    }
+
+    /** Returns whether the job would fit if the hardware that is in service were empty. */
+    boolean fitsUsableHardware(Job job) {
+        return usable.get().fits(gang(job), NodeScope.ALL);
     }
 
     /** Returns whether a job that does not fit now would fit without its slices and required domains. */
@@ -104,42 +143,35 @@ final class ConstraintEffects {
     boolean needsQuarantined(Job job) {
         return QuarantineReason.concerns(job)
                 && !QuarantineReason.nodes(state).isEmpty()
-                && !fits(job, PlacementViews.usable(state), NodeScope.ALL)
-                && fits(
-                        job,
-                        PlacementViews.empty(state),
+                && !fitsUsableHardware(job)
+                && whenEmpty.fits(
+                        gang(job),
                         NodeScope.ALL.filter(node ->
                                 state.node(node).filter(NodeEntry::schedulable).isPresent()));
     }
 
-    /** Returns whether the job fits a view, in the scope. */
-    boolean fits(Job job, PlacementView nodes, NodeScope scope) {
-        DefaultScheduler scheduler = DefaultScheduler.probing();
-        scheduler.show(nodes);
-        return scheduler
-                .take(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), scope)
-                .isPresent();
-    }
-
     /** Returns the budget or fabric pool that alone keeps the job from fitting now, or once the cluster is empty. */
     Optional<DomainAccount.Shortage> shortage(Job job) {
-        return shortage(job, view).or(() -> lastingShortage(job));
+        return shortage(job, now).or(() -> lastingShortage(job));
     }
 
     /** Returns the budget or fabric pool that would not suffice even in the empty cluster. */
     Optional<DomainAccount.Shortage> lastingShortage(Job job) {
-        return state.domains().isEmpty() ? Optional.empty() : shortage(job, PlacementViews.usable(state));
+        return state.domains().isEmpty() ? Optional.empty() : shortage(job, usable.get());
     }
 
-    private Optional<DomainAccount.Shortage> shortage(Job job, PlacementView nodes) {
-        if (state.domains().isEmpty() || fits(job, nodes, NodeScope.ALL)) {
+    private Optional<DomainAccount.Shortage> shortage(Job job, Probe nodes) {
+        if (state.domains().isEmpty() || nodes.fits(gang(job), NodeScope.ALL)) {
             return Optional.empty();
         }
-        DefaultScheduler scheduler = DefaultScheduler.probing();
-        scheduler.show(nodes);
-        return scheduler
-                .shortage(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), NodeScope.ALL)
+        return nodes.scheduler
+                .get()
+                .shortage(gang(job), NodeScope.ALL)
                 .filter(found -> state.domains().get(found.label()).isPresent());
+    }
+
+    private PendingGang gang(Job job) {
+        return new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true);
     }
 
     private List<JobSpec> variants(Job job) {

@@ -36,7 +36,6 @@ import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.filter.TrustedFilter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import io.surestate.statemachine.state.ClusterState;
@@ -49,6 +48,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,17 +60,39 @@ public final class Explainer {
     private static final Set<String> OF_SEVERAL_NODES = Set.of("topology", "numaAligned", "deviceLink");
 
     private final QueueSnapshot snapshot;
+    private final ClusterState present;
     private final Job job;
+    private final Supplier<ConstraintEffects> constraints;
+    private final Function<Set<String>, ExpectedStarts> simulation;
     private final JobExplanation.Builder explanation = JobExplanation.newBuilder();
 
-    private Explainer(QueueSnapshot snapshot, Job job) {
+    /**
+     * @param snapshot has selected the job if it is queued
+     * @param present has the jobs on which this one depends, which may be newer than the snapshot
+     * @param simulation gives the starts of a simulation that should include these jobs
+     */
+    Explainer(
+            QueueSnapshot snapshot,
+            ClusterState present,
+            Job job,
+            Supplier<ConstraintEffects> constraints,
+            Function<Set<String>, ExpectedStarts> simulation) {
         this.snapshot = snapshot;
+        this.present = present;
         this.job = job;
+        this.constraints = constraints;
+        this.simulation = simulation;
     }
 
-    /** Explains a job, which the snapshot has selected if it is queued. */
+    /** Explains a job, which the snapshot has selected if it is queued, with a simulation of its own. Servers use a {@link QueueForecast}. */
     public static JobExplanation explain(QueueSnapshot snapshot, Job job) {
-        return new Explainer(snapshot, job).explain();
+        return new Explainer(
+                        snapshot,
+                        snapshot.state(),
+                        job,
+                        () -> new ConstraintEffects(snapshot.state()),
+                        uids -> StartEstimates.until(snapshot, uids))
+                .explain();
     }
 
     /**
@@ -85,7 +108,21 @@ public final class Explainer {
         return explain(snapshot.withState(cluster.state()), submitted);
     }
 
-    private JobExplanation explain() {
+    /** Explains a job that runs or has ended, which needs no queue. Returns empty for a job that waits. */
+    public static Optional<JobExplanation> explainStarted(Job job) {
+        JobPhase phase = job.getStatus().getPhase();
+        return phase == JobPhase.JOB_PHASE_PENDING || phase == JobPhase.JOB_PHASE_NOMINATED
+                ? Optional.empty()
+                : Optional.of(JobExplanation.newBuilder()
+                        .setReason("nothing: it is " + phase.name().replace("JOB_PHASE_", ""))
+                        .build());
+    }
+
+    JobExplanation explain() {
+        return explainStarted(job).orElseGet(this::waiting);
+    }
+
+    private JobExplanation waiting() {
         JobPhase phase = job.getStatus().getPhase();
         snapshot.predict(job).ifPresent(explanation::setPredictedRunMillis);
         if (phase == JobPhase.JOB_PHASE_NOMINATED) {
@@ -94,12 +131,7 @@ public final class Explainer {
                             RestartReason.of(job).orElse("its resources are nominated for it and still being released"))
                     .build();
         }
-        if (phase != JobPhase.JOB_PHASE_PENDING) {
-            return JobExplanation.newBuilder()
-                    .setReason("nothing: it is " + phase.name().replace("JOB_PHASE_", ""))
-                    .build();
-        }
-        Optional<String> gate = GateReason.of(snapshot.state(), job);
+        Optional<String> gate = GateReason.of(present, job);
         if (!JobFacts.isOwn(job)) {
             return explanation
                     .setBindingConstraint("scheduler")
@@ -158,8 +190,7 @@ public final class Explainer {
 
     /** Returns when each dependency is expected to be satisfied. */
     private List<OptionalLong> ends(List<Dependency> dependencies) {
-        StartEstimates estimates = new StartEstimates(snapshot);
-        estimates.run(dependencies.stream()
+        ExpectedStarts estimates = simulation.apply(dependencies.stream()
                 .map(Dependency::job)
                 .filter(uid -> snapshot.state()
                         .job(uid)
@@ -167,14 +198,13 @@ public final class Explainer {
                         .isPresent())
                 .collect(Collectors.toCollection(TreeSet::new)));
         return dependencies.stream()
-                .map(dependency -> snapshot.state()
-                        .job(dependency.job())
+                .map(dependency -> present.job(dependency.job())
                         .map(entry -> end(dependency, entry.job(), estimates))
                         .orElse(OptionalLong.of(0)))
                 .toList();
     }
 
-    private OptionalLong end(Dependency dependency, Job other, StartEstimates estimates) {
+    private OptionalLong end(Dependency dependency, Job other, ExpectedStarts estimates) {
         if (other.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING) {
             return dependency.kind() == DependencyKind.AFTER
                     ? OptionalLong.of(0)
@@ -187,7 +217,7 @@ public final class Explainer {
 
     private void queued() {
         StartTrials trials = new StartTrials(snapshot);
-        ConstraintEffects effects = new ConstraintEffects(snapshot.state());
+        ConstraintEffects effects = constraints.get();
         boolean starts = trials.probeStart(job);
         Optional<BackfillReservation> head = trials.queue()
                 .head()
@@ -213,7 +243,9 @@ public final class Explainer {
                     .setReason("nothing: it can start now")
                     .setExpectedStartMillis(snapshot.now())
                     .setStartBasis(StartBasis.START_BASIS_NOW);
-            explanation.addAllExpectedNodes(simulate().nodesAt(job.getUid(), snapshot.now()));
+            ExpectedStarts.Start simulated =
+                    simulation.apply(Set.of(job.getUid())).simulated(job.getUid());
+            explanation.addAllExpectedNodes(simulated.time() == snapshot.now() ? simulated.nodes() : List.of());
             return;
         }
         explanation.setReason(trials.queue().waits().reason(job.getUid()).orElse("jobs ahead of it"));
@@ -285,21 +317,15 @@ public final class Explainer {
                 .orElse("count");
     }
 
-    private StartEstimates simulate() {
-        StartEstimates estimates = new StartEstimates(snapshot);
-        estimates.run(Set.of(job.getUid()));
-        return estimates;
-    }
-
     private void estimateStart(List<Window> closed, ConstraintEffects effects) {
-        StartEstimates estimates = simulate();
-        StartEstimates.Start start = snapshot.selected().stream()
+        ExpectedStarts estimates = simulation.apply(Set.of(job.getUid()));
+        ExpectedStarts.Start start = snapshot.selected().stream()
                 .findFirst()
-                .map(position -> estimates.startOf(job.getUid(), position))
+                .map(position -> estimates.of(job.getUid(), position))
                 .orElseGet(() -> estimates.simulated(job.getUid()));
         explanation.setExpectedStartMillis(start.time()).setStartBasis(start.basis());
-        explanation.addAllExpectedNodes(estimates.nodesAt(job.getUid(), start.time()));
-        if (start.time() == snapshot.now() && start.after().stream().anyMatch(StartEstimates.End::preempted)) {
+        explanation.addAllExpectedNodes(start.nodes());
+        if (start.time() == snapshot.now() && start.after().stream().anyMatch(ExpectedStarts.End::preempted)) {
             explanation
                     .setReason("nothing: it can start now, by preemption")
                     .setStartBasis(StartBasis.START_BASIS_NOW)
@@ -321,14 +347,14 @@ public final class Explainer {
                 .forEach(explanation::addWaitsFor);
     }
 
-    private String describe(StartEstimates.End end) {
+    private String describe(ExpectedStarts.End end) {
         String name = JobFacts.nameFor(job, end.job());
         return end.preempted()
                 ? "the preemption of " + name
                 : "the end of " + name + ", predicted for " + Instant.ofEpochSecond(end.time() / 1_000);
     }
 
-    private Stream<String> otherwise(StartEstimates.Start start, ConstraintEffects effects) {
+    private Stream<String> otherwise(ExpectedStarts.Start start, ConstraintEffects effects) {
         if (start.basis() == StartBasis.START_BASIS_EXTRAPOLATED) {
             return Stream.of(Words.counted(explanation.getPosition() - 1L, "job") + " ahead of it");
         }
@@ -345,14 +371,14 @@ public final class Explainer {
             return Stream.of("more nodes with a valid attestation verdict; ssctl node get shows why a node has none");
         }
         ClusterState state = snapshot.state();
-        if (!effects.fits(job, PlacementViews.empty(state), NodeScope.ALL)) {
+        if (!effects.fitsEmptyCluster(job)) {
             return Stream.of("new hardware: it does not fit the empty cluster");
         }
         Optional<DomainAccount.Shortage> lasting = effects.lastingShortage(job);
         if (lasting.isPresent()) {
             return Stream.of("an increase of " + lasting.get().label());
         }
-        if (!effects.fits(job, PlacementViews.usable(state), NodeScope.ALL)) {
+        if (!effects.fitsUsableHardware(job)) {
             String causes = Stream.of(
                             QuarantineReason.concerns(job) ? QuarantineReason.of(state) : "",
                             DeviceConditionReason.of(state).describe(job),

@@ -1,13 +1,11 @@
 package io.surestate.scheduler.estimate;
 
 import io.surestate.api.JobGates;
-import io.surestate.api.limits.JobLimits;
-import io.surestate.api.limits.SchedulingLimits;
-import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.Task;
@@ -15,6 +13,8 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.estimate.ExpectedStarts.End;
+import io.surestate.scheduler.estimate.ExpectedStarts.Start;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;
@@ -27,12 +27,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Estimates start times by running the queue forward with predicted run times. It assumes that no job arrives and no
  * node changes. Times are timestamps. Single use.
  */
-public final class StartEstimates {
+final class StartEstimates {
     /** A step costs time in proportion to the nodes. */
     private static final int NODE_STEPS_MAX = 100_000;
 
@@ -43,20 +45,8 @@ public final class StartEstimates {
     /** This covers the starts and ends of a daily window for a week, with some to spare. */
     private static final int IDLE_TIMERS_MAX = 16;
 
-    /**
-     * An expected start.
-     *
-     * @param time its timestamp, or 0 if it is unknown
-     * @param after the ends that it waits for, the last first
-     */
-    public record Start(long time, StartBasis basis, List<End> after) {
-        static final Start UNKNOWN = new Start(0, StartBasis.START_BASIS_UNSPECIFIED, List.of());
-    }
-
-    /** The expected end or preemption of a job. */
-    public record End(long time, Job job, boolean preempted) {}
-
     private final QueueSnapshot snapshot;
+    private final ExpectedStarts extrapolated;
     private final VirtualCluster cluster;
     private final ClusterQueue queue;
     private final VirtualScheduler scheduler;
@@ -64,14 +54,11 @@ public final class StartEstimates {
     private final PriorityQueue<End> ends = new PriorityQueue<>(
             Comparator.comparingLong(End::time).thenComparing(end -> end.job().getUid()));
     private final Map<String, Start> starts = new LinkedHashMap<>();
-    private final Map<String, GangPlacement> placements = new LinkedHashMap<>();
 
     /** Maps each node to the last jobs that left it. */
     private final Map<String, List<End>> endedOn = new LinkedHashMap<>();
 
     private List<End> lastEnded = List.of();
-    private double runningSize;
-    private double runningWork;
     private int endedTasks;
     /** Counts the timers that have fired since a job last started or ended. */
     private int idleTimers;
@@ -79,20 +66,38 @@ public final class StartEstimates {
     /** Tells whether nothing more would happen. */
     private boolean complete;
 
-    public StartEstimates(QueueSnapshot snapshot) {
+    StartEstimates(QueueSnapshot snapshot, ExpectedStarts extrapolated) {
+        this.extrapolated = extrapolated;
         this.snapshot = snapshot;
         this.offset = snapshot.state().meta().getWallOffsetMillis();
         this.cluster = VirtualCluster.of(snapshot.state());
         cluster.advance(snapshot.clusterMillis());
-        this.queue = ClusterQueue.continuing(snapshot);
+        this.queue = withFirstJobs(snapshot);
         this.scheduler = new VirtualScheduler(cluster, queue);
+    }
+
+    /** Returns a queue that has the snapshot's running jobs and its first queued ones. */
+    static ClusterQueue withFirstJobs(QueueSnapshot snapshot) {
+        ClusterQueue queue = ClusterQueue.continuing(snapshot);
         snapshot.first().stream()
                 .flatMap(position -> snapshot.state().job(position.job().getUid()).stream())
                 .forEach(entry -> queue.update(entry.job()));
+        return queue;
     }
 
     /** Simulates until these jobs have started, or up to a bounded number of steps. */
-    public void run(Set<String> uids) {
+    static ExpectedStarts until(QueueSnapshot snapshot, Set<String> uids) {
+        StartEstimates estimates = new StartEstimates(snapshot, ExpectedStarts.extrapolated(snapshot));
+        estimates.run(uids, () -> true, found -> {});
+        return estimates.found();
+    }
+
+    /**
+     * Simulates until these jobs have started, up to a bounded number of steps, or until it is told to stop.
+     *
+     * @param progress gets the starts after each step
+     */
+    void run(Set<String> uids, BooleanSupplier goOn, Consumer<ExpectedStarts> progress) {
         uids.forEach(uid -> snapshot.state().job(uid).ifPresent(entry -> queue.update(entry.job())));
         int steps = Math.max(
                 STEPS_MIN,
@@ -102,37 +107,37 @@ public final class StartEstimates {
         try {
             begin();
             int endsPerStep = 1 + ends.size() / steps;
-            scheduler.settle(this::committing);
+            scheduler.settle(this::committing, goOn);
             for (int step = 0;
                     step < steps
                             && !complete
+                            && goOn.getAsBoolean()
                             && endedTasks < ENDED_TASKS_MAX
                             && !starts.keySet().containsAll(uids);
                     step++) {
+                progress.accept(found());
                 advance(endsPerStep);
-                scheduler.settle(this::committing);
+                scheduler.settle(this::committing, goOn);
             }
         } catch (ClusterRefusal limitReached) {
             // The simulation ends here; later starts are extrapolated.
         }
+        progress.accept(found());
+    }
+
+    private ExpectedStarts found() {
+        return extrapolated.simulatedUntil(now(), starts, !ends.isEmpty());
     }
 
     private void begin() {
-        QuotaMeter meter = new QuotaMeter(List.of());
         for (JobEntry entry : snapshot.state().jobs()) {
             Job job = entry.job();
-            JobPhase phase = job.getStatus().getPhase();
             if (entry.count(TaskState.TASK_STATE_STOPPING) > 0) {
                 recordEnd(new End(now(), job, false), entry);
                 cluster.stop(job.getUid());
             }
-            if (phase == JobPhase.JOB_PHASE_RUNNING || phase == JobPhase.JOB_PHASE_NOMINATED) {
-                expectedEnd(snapshot, job).ifPresent(end -> {
-                    int size = QuotaMeter.size(JobFacts.request(snapshot.state(), meter, job.getSpec()));
-                    runningSize += size;
-                    runningWork += (double) size * (end - now());
-                    ends.add(new End(end, job, false));
-                });
+            if (ExpectedStarts.isPlaced(job)) {
+                expectedEnd(snapshot, job).ifPresent(end -> ends.add(new End(end, job, false)));
             }
         }
     }
@@ -235,49 +240,16 @@ public final class StartEstimates {
                 new Start(
                         now(),
                         atOnce ? StartBasis.START_BASIS_NOW : StartBasis.START_BASIS_SIMULATED,
-                        after.isEmpty() ? lastEnded.stream().limit(AWAITED_MAX).toList() : after));
-        placements.putIfAbsent(job.getUid(), gang);
+                        after.isEmpty() ? lastEnded.stream().limit(AWAITED_MAX).toList() : after,
+                        gang.getPlacementsList().stream()
+                                .map(Placement::getNode)
+                                .distinct()
+                                .sorted()
+                                .toList()));
         OptionalLong run = snapshot.predict(job);
         if (run.isPresent() || job.getSpec().getTimeLimitMillis() != 0) {
             ends.add(new End(now() + run.orElse(job.getSpec().getTimeLimitMillis()), job, false));
         }
-    }
-
-    /** Returns the nodes on which the simulation has started a job at this time, or none. */
-    List<String> nodesAt(String uid, long time) {
-        return simulated(uid).time() != time
-                ? List.of()
-                : placements.getOrDefault(uid, GangPlacement.getDefaultInstance()).getPlacementsList().stream()
-                        .map(placement -> placement.getNode())
-                        .distinct()
-                        .sorted()
-                        .toList();
-    }
-
-    /** Returns the simulated start of a job, if it had one. */
-    Start simulated(String uid) {
-        return starts.getOrDefault(uid, Start.UNKNOWN);
-    }
-
-    /**
-     * Returns the expected start of a queued job. Beyond the simulated period, it extrapolates from the work ahead of
-     * the job and the present throughput.
-     */
-    public Start startOf(String uid, QueueSnapshot.Position position) {
-        Start simulated = simulated(uid);
-        boolean inSample = position.position() <= SchedulingLimits.ESTIMATED_JOBS_MAX
-                || snapshot.first().size() < SchedulingLimits.ESTIMATED_JOBS_MAX;
-        if (simulated.basis() == StartBasis.START_BASIS_NOW
-                || (inSample && (simulated.time() != 0 || ends.isEmpty()))) {
-            return simulated;
-        }
-        double wait = (runningWork + position.workAhead()) / runningSize;
-        return wait < JobLimits.TIME_LIMIT_MILLIS_MAX
-                ? new Start(
-                        Math.max(inSample ? now() : simulated.time(), snapshot.now() + (long) wait),
-                        StartBasis.START_BASIS_EXTRAPOLATED,
-                        List.of())
-                : Start.UNKNOWN;
     }
 
     private long now() {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -42,8 +43,13 @@ public final class VirtualScheduler {
      * @param committing sees each plan before it is committed
      */
     public void settle(Consumer<Plan> committing) {
+        settle(committing, () -> true);
+    }
+
+    /** Works like {@link #settle(Consumer)}, but asks before each plan whether to go on. */
+    public void settle(Consumer<Plan> committing, BooleanSupplier goOn) {
         sync();
-        while (queue.nextPlanMillis() <= cluster.timeMillis()) {
+        while (queue.nextPlanMillis() <= cluster.timeMillis() && goOn.getAsBoolean()) {
             queue.plan(NodeSignals.NONE).ifPresent(plan -> {
                 committing.accept(plan);
                 Collection<Job> victims = victims(plan);

@@ -50,6 +50,26 @@ public final class Replies {
                 failure -> toGrpc(failure, late));
     }
 
+    /**
+     * Answers a read that computes once a quorum has confirmed it, all within the request's deadline. Only the wait for the
+     * confirmation is blamed on the quorum.
+     *
+     * @param confirmed completes with the work, which runs as a part of the call
+     */
+    public static <R> void confirmedRead(
+            StreamObserver<R> caller, Supplier<CompletableFuture<Supplier<CompletableFuture<R>>>> confirmed) {
+        longRead(
+                caller,
+                confirmed,
+                work -> inTime(work.get())
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                cause(failure) instanceof TimeoutException
+                                        ? Refused.of(
+                                                ErrorCode.ERROR_CODE_UNAVAILABLE,
+                                                "answer: not computed in time (expected: a leader that is less busy; try again)")
+                                        : failure)));
+    }
+
     private static Refused unconfirmed() {
         return Refused.of(
                 ErrorCode.ERROR_CODE_UNAVAILABLE,

@@ -176,6 +176,7 @@ final class Squeue extends SlurmCommand {
         GetQueueRequest request = GetQueueRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setLimit(SchedulingLimits.ESTIMATED_JOBS_MAX)
+                .setOmitReasons(true)
                 .build();
         session.call(SchedulingGrpc.getGetQueueMethod(), request)
                 .getJobsList()

@@ -19,10 +19,10 @@ final class DraftNodeWait {
         if (PoolMembers.elastic(snapshot.state()).isEmpty()) {
             return Optional.empty();
         }
+        int own = snapshot.selected().get(0).position();
         // The jobs ahead of the draft get their nodes first.
         List<QueueSnapshot.Position> jobs = Stream.concat(
-                        snapshot.first().stream()
-                                .takeWhile(position -> !position.job().getUid().equals(uid)),
+                        snapshot.first().stream().takeWhile(position -> position.position() < own),
                         snapshot.selected().stream())
                 .toList();
         return Optional.ofNullable(new Autoscaler(ExpectedDemand.NONE)

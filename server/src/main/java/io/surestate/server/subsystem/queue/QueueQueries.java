@@ -3,70 +3,73 @@ package io.surestate.server.subsystem.queue;
 import io.grpc.Context;
 import io.surestate.api.Dependency;
 import io.surestate.api.JobGates;
-import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.GetTopologyResponse;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.StartBasis;
-import io.surestate.api.v1.TenantLimits;
-import io.surestate.api.v1.TenantStatus;
 import io.surestate.api.v1.TopologySummary;
-import io.surestate.api.v1.WaitCode;
-import io.surestate.scheduler.autoscale.NodeWait;
-import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.estimate.Explainer;
-import io.surestate.scheduler.estimate.StartEstimates;
-import io.surestate.scheduler.filter.PoolFilter;
+import io.surestate.scheduler.estimate.QueueForecast;
 import io.surestate.scheduler.virtual.ClusterRefusal;
+import io.surestate.server.api.Callers;
+import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
-/** Answers questions about the queue on the leader. Estimates run on their own executor, one at a time. Thread-safe. */
+/** Answers questions about the queue on the leader, from a forecast that all readers share. Thread-safe. */
 public final class QueueQueries {
-    /** This many queries may wait for the executor. */
-    public static final int WAITING_MAX = 32;
+    /** This many queries may wait for each executor. */
+    static final int WAITING_MAX = 512;
 
-    private static final long SNAPSHOT_SECONDS_MAX = 30;
     private static final String DRAFT_UID = "draft";
 
     private final SchedulingLoop scheduling;
     private final RemoteJobs remote;
-    private final Executor executor;
+    private final ForecastThreads threads;
+    private final Executor lists;
+    private final Executor explanations;
+    private final SharedForecast forecast;
 
-    public QueueQueries(SchedulingLoop scheduling, RemoteJobs remote, Executor executor) {
-        this.remote = remote;
+    /** Serves those who read only tenants and counts, which must not be as old as a slow simulation makes a forecast. */
+    private final SharedForecast withoutStarts;
+
+    /** Lists and explanations have their own executors, so that neither waits for the other. */
+    QueueQueries(
+            ControllerContext context,
+            SchedulingLoop scheduling,
+            RemoteJobs remote,
+            ForecastThreads threads,
+            Executor lists,
+            Executor explanations) {
         this.scheduling = scheduling;
-        this.executor = executor;
+        this.remote = remote;
+        this.threads = threads;
+        this.lists = lists;
+        this.explanations = explanations;
+        this.forecast = new SharedForecast(new QueueSnapshots(context, scheduling, threads), threads, true);
+        this.withoutStarts = new SharedForecast(new QueueSnapshots(context, scheduling, threads), threads, false);
     }
 
     /** Lists the queue of one tenant, or of all if the tenant is empty. */
-    CompletableFuture<GetQueueResponse> queue(String tenant, int limit) {
+    CompletableFuture<GetQueueResponse> queue(StateView view, String tenant, int limit, boolean withReasons) {
         return query(
-                queue -> queue.snapshot(
-                        job -> tenant.isEmpty() || job.getTenant().equals(tenant), limit),
-                snapshot -> response(snapshot, tenant, limit));
+                (limit == 0 ? withoutStarts : forecast).get(view.state()),
+                lists,
+                shared -> new QueueListing(scheduling, threads, shared, view.state()).list(tenant, limit, withReasons));
     }
 
     /** Sums up the domains on the calling thread. A very long list of them is cut. */
@@ -113,17 +116,20 @@ public final class QueueQueries {
                     .setReason("earlier elements of its array")
                     .build());
         }
-        return query(
-                queue -> queue.snapshot(queued -> queued.getUid().equals(job.getUid()), 1),
-                snapshot -> withNodeWait(
-                        snapshot,
-                        scheduling.nodeWait(job.getUid()),
-                        Explainer.explain(
-                                snapshot,
-                                snapshot.state()
-                                        .job(job.getUid())
-                                        .map(JobEntry::job)
-                                        .orElse(job))));
+        return Explainer.explainStarted(job)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> query(
+                        forecast.get(view.state()),
+                        explanations,
+                        shared -> withAge(
+                                NodeWaitEstimates.addTo(
+                                        shared.forecast().explain(view.state(), job),
+                                        scheduling.nodeWait(job.getUid())),
+                                shared)));
+    }
+
+    private static JobExplanation withAge(JobExplanation explanation, SharedForecast.Answer shared) {
+        return explanation.toBuilder().setForecastAgeMillis(shared.ageMillis()).build();
     }
 
     private CompletableFuture<JobExplanation> explainRouted(StateView view, Job job) {
@@ -133,51 +139,6 @@ public final class QueueQueries {
                 ? remote.explain(job, known)
                 : CompletableFuture.completedFuture(
                         JobExplanation.newBuilder().setReason(known).build());
-    }
-
-    /** The queue's own estimate assumes that no node starts. */
-    private static JobExplanation withNodeWait(
-            QueueSnapshot snapshot, Optional<NodeWait> nodeWait, JobExplanation explanation) {
-        NodeWait wait = nodeWait.orElse(null);
-        if (wait == null
-                || snapshot.selected().isEmpty()
-                || explanation.getStartBasis() == StartBasis.START_BASIS_NOW) {
-            return explanation;
-        }
-        JobExplanation.Builder changed = explanation.toBuilder().setReason(wait.beside(explanation.getReason()));
-        boolean blocked = wait.code().getCode() == WaitCode.WAIT_CODE_NODE_POOL;
-        if (wait.dueMillis() != 0 || blocked) {
-            changed.setBindingConstraint(PoolFilter.NAME);
-        }
-        if (blocked && explanation.getExpectedStartMillis() == 0) {
-            changed.clearWaitsFor().addWaitsFor(wait.reason());
-        }
-        if (isSooner(wait, explanation.getExpectedStartMillis())) {
-            changed.setExpectedStartMillis(wait.dueMillis())
-                    .setStartBasis(StartBasis.START_BASIS_SIMULATED)
-                    .clearExpectedNodes()
-                    .clearWaitsFor()
-                    .addWaitsFor(wait.reason());
-        }
-        return changed.build();
-    }
-
-    private QueueEntry withNodeWait(QueueEntry entry) {
-        NodeWait wait = scheduling.nodeWait(entry.getUid()).orElse(null);
-        if (wait == null) {
-            return entry;
-        }
-        String reason = wait.beside(entry.getReason());
-        QueueEntry.Builder changed =
-                entry.toBuilder().setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)));
-        if (isSooner(wait, entry.getExpectedStartMillis())) {
-            changed.setExpectedStartMillis(wait.dueMillis()).setStartBasis(StartBasis.START_BASIS_SIMULATED);
-        }
-        return changed.build();
-    }
-
-    private static boolean isSooner(NodeWait wait, long expectedStart) {
-        return wait.dueMillis() != 0 && (expectedStart == 0 || wait.dueMillis() < expectedStart);
     }
 
     /** Explains a job that is not submitted, or one element if it is an array. Dependencies on jobs that have finished count as satisfied. */
@@ -195,94 +156,43 @@ public final class QueueQueries {
                 .clearRegions()
                 .setDependencies(Dependency.replacing(admitted.getSpec().getDependencies(), open));
         Job job = draft.build();
-        return query(queue -> queue.snapshotWith(job), snapshot -> {
-            try {
-                JobExplanation explanation = Explainer.explainDraft(snapshot, job);
-                boolean mayNeedNodes =
-                        explanation.getPosition() != 0 && explanation.getStartBasis() != StartBasis.START_BASIS_NOW;
-                return mayNeedNodes
-                        ? withNodeWait(snapshot, DraftNodeWait.of(snapshot, DRAFT_UID), explanation)
-                        : explanation;
-            } catch (ClusterRefusal refused) {
-                throw Refused.of(refused.code(), String.valueOf(refused.getMessage()));
-            }
-        });
+        return query(forecast.get(view.state()), explanations, shared -> withAge(explainDraft(shared, job), shared));
     }
 
-    /** The snapshot is taken when the query's turn comes, so that waiting queries cost the leader loop nothing. */
-    private <R> CompletableFuture<R> query(
-            Function<ClusterQueue, QueueSnapshot> read, Function<QueueSnapshot, R> answer) {
-        Context call = Context.current();
+    private static JobExplanation explainDraft(SharedForecast.Answer shared, Job draft) {
+        QueueForecast forecast = shared.forecast().forecast();
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        if (call.isCancelled()) {
-                            throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "estimate: the caller has gone");
-                        }
-                        return answer.apply(scheduling
-                                .snapshot(read)
-                                .orTimeout(SNAPSHOT_SECONDS_MAX, TimeUnit.SECONDS)
-                                .join());
-                    },
-                    executor);
-        } catch (RejectedExecutionException busy) {
-            throw Refused.exhausted("estimates: " + WAITING_MAX + " are waiting (expected: fewer; try again)");
+            QueueSnapshot snapshot = forecast.with(draft);
+            JobExplanation explanation = forecast.explainDraft(snapshot, draft, shared.cheap());
+            boolean mayNeedNodes =
+                    explanation.getPosition() != 0 && explanation.getStartBasis() != StartBasis.START_BASIS_NOW;
+            return mayNeedNodes
+                    ? NodeWaitEstimates.addTo(explanation, DraftNodeWait.of(snapshot, DRAFT_UID))
+                    : explanation;
+        } catch (ClusterRefusal refused) {
+            throw Refused.of(refused.code(), String.valueOf(refused.getMessage()));
         }
     }
 
-    private GetQueueResponse response(QueueSnapshot snapshot, String tenant, int limit) {
-        GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
-                .setSettings(JobFacts.settings(snapshot.state().meta()))
-                .setPendingJobs(snapshot.selectedJobs())
-                .setStatistics(scheduling.statistics())
-                .setRevision(snapshot.state().revision());
-        long bytes = 0;
-        for (TenantStatus status : snapshot.tenants()) {
-            if ((tenant.isEmpty() || status.getTenant().getName().equals(tenant)) && bytes < ApiLimits.PAGE_BYTES_MAX) {
-                TenantLimits limits =
-                        snapshot.state().policy().limits(status.getTenant().getName());
-                bytes += status.getSerializedSize() + limits.getSerializedSize();
-                response.addTenants(
-                        limits.getSerializedSize() == 0
-                                ? status
-                                : status.toBuilder().setEffectiveLimits(limits).build());
+    /** Answers on the executor once the forecast is there, in the caller's turn. */
+    private static <R> CompletableFuture<R> query(
+            CompletableFuture<SharedForecast.Answer> forecast,
+            Executor executor,
+            Function<SharedForecast.Answer, R> answer) {
+        Context call = Context.current();
+        return forecast.thenCompose(Callers.bound(shared -> {
+            try {
+                return CompletableFuture.supplyAsync(
+                        () -> {
+                            if (call.isCancelled()) {
+                                throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "estimate: the caller has gone");
+                            }
+                            return answer.apply(shared);
+                        },
+                        executor);
+            } catch (RejectedExecutionException busy) {
+                throw Refused.exhausted("estimates: " + WAITING_MAX + " are waiting (expected: fewer; try again)");
             }
-        }
-        snapshot.idleTenants().stream()
-                .filter(status ->
-                        tenant.isEmpty() || status.getTenant().getName().equals(tenant))
-                .forEach(response::addIdleTenants);
-        if (!snapshot.selected().isEmpty()) {
-            StartEstimates estimates = new StartEstimates(snapshot);
-            estimates.run(snapshot.selected().stream()
-                    .map(position -> position.job().getUid())
-                    .collect(Collectors.toCollection(TreeSet::new)));
-            snapshot.selected()
-                    .forEach(position -> response.addJobs(withNodeWait(entry(snapshot, position, estimates))));
-        }
-        RegionWaits.addTo(response, snapshot.state(), tenant, limit);
-        return response.build();
-    }
-
-    private QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, StartEstimates estimates) {
-        Job job = position.job();
-        StartEstimates.Start start = estimates.startOf(job.getUid(), position);
-        String reason = scheduling.queuedReason(job.getUid()).orElse("");
-        return QueueEntry.newBuilder()
-                .setPosition(position.position())
-                .setName(job.getName())
-                .setTenant(job.getTenant())
-                .setUid(job.getUid())
-                .setPriority(job.getSpec().getPriority()
-                        + JobClassLookup.of(snapshot.state(), job.getSpec()).stream()
-                                .mapToInt(JobClass::getPriority)
-                                .sum())
-                .setTimeLimitMillis(job.getSpec().getTimeLimitMillis())
-                .setPredictedRunMillis(snapshot.predict(job).orElse(0))
-                .setExpectedStartMillis(start.time())
-                .setStartBasis(start.basis())
-                .setWaitReason(scheduling.waitReason(job).orElse(WaitReasons.NONE))
-                .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)))
-                .build();
+        }));
     }
 }

@@ -9,11 +9,12 @@ import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 
 /** The queue with its estimates and explanations, tenants and advance reservations. */
 public final class QueueSubsystem implements Subsystem {
+    private static final int FORECAST_THREADS = 3;
+
     private final QueueQueries queries;
     private final SchedulingService service;
 
@@ -22,8 +23,15 @@ public final class QueueSubsystem implements Subsystem {
             SchedulingLoop scheduling,
             RemoteJobs remote,
             BiFunction<ClusterState, Job, Job> classify) {
-        Executor executor = server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX);
-        queries = new QueueQueries(scheduling, remote, executor);
+        queries = new QueueQueries(
+                server.controllers(),
+                scheduling,
+                remote,
+                ForecastThreads.of(
+                        server.threads().timers("surestate-forecast", FORECAST_THREADS),
+                        server.controllers().monotonicNanos()),
+                server.threads().worker("surestate-queue", QueueQueries.WAITING_MAX),
+                server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX));
         service = new SchedulingService(server.mutations(), queries, classify, server.api());
     }
 

@@ -21,12 +21,20 @@ final class RegionWaits {
         return JobGates.isRouted(job) && JobGates.isGated(job) && !JobGates.isWaiting(job);
     }
 
-    /** @param tenant empty = all */
-    static void addTo(GetQueueResponse.Builder response, ClusterState state, String tenant, int limit) {
-
-        List<Job> jobs = state.jobs().stream()
+    /** Returns all such jobs that are pending, the oldest first. */
+    static List<Job> in(ClusterState state) {
+        return state.jobs().stream()
                 .map(JobEntry::job)
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING && isGatedByRegion(job))
+                .toList();
+    }
+
+    /**
+     * @param all comes from {@link #in}
+     * @param tenant empty = all
+     */
+    static void addTo(GetQueueResponse.Builder response, ClusterState state, List<Job> all, String tenant, int limit) {
+        List<Job> jobs = all.stream()
                 .filter(job -> tenant.isEmpty() || job.getTenant().equals(tenant))
                 .toList();
         response.setPendingRegionJobs(jobs.size());

@@ -64,6 +64,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The Scheduling gRPC service. Any server lists tenants and reservations; everything else goes to the leader. */
 public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
@@ -258,27 +259,25 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     @Override
     public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
-        Replies.read(caller, () -> {
+        onLeader(SchedulingGrpc.getGetQueueMethod(), request, caller, () -> {
             String tenant = Authorizer.queueFilter(request.getTenant());
             Problems.range("limit", request.getLimit(), 0, SchedulingLimits.ESTIMATED_JOBS_MAX);
-            return onLeader(
-                    SchedulingGrpc.getGetQueueMethod(), request, view -> queries.queue(tenant, request.getLimit()));
+            return view -> queries.queue(view, tenant, request.getLimit(), !request.getOmitReasons());
         });
     }
 
     @Override
     public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> caller) {
-        Replies.read(
+        onLeader(
+                SchedulingGrpc.getGetTopologyMethod(),
+                request,
                 caller,
-                () -> onLeader(
-                        SchedulingGrpc.getGetTopologyMethod(),
-                        request,
-                        view -> pool.submit("topology", () -> queries.topology(view))));
+                () -> view -> pool.submit("topology", () -> queries.topology(view)));
     }
 
     @Override
     public void explainJob(ExplainJobRequest request, StreamObserver<ExplainJobResponse> caller) {
-        Replies.read(caller, () -> {
+        onLeader(SchedulingGrpc.getExplainJobMethod(), request, caller, () -> {
             JobScope scope = JobScope.toRead(
                     request.getTenant().isEmpty() ? request.getDraft().getTenant() : request.getTenant());
             if (request.hasDraft() && !request.getJob().isEmpty()) {
@@ -289,7 +288,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                         ErrorCode.ERROR_CODE_PERMISSION_DENIED,
                         "draft: given by a peer region (expected: a job that it has sent)");
             }
-            return onLeader(SchedulingGrpc.getExplainJobMethod(), request, view -> {
+            return view -> {
                 Job job = request.hasDraft()
                         ? draft(view.state(), request.getDraft(), scope.tenant())
                         : scope.require(view, request.getJob());
@@ -299,7 +298,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                                 .setExplanation(explanation)
                                 .setRevision(view.revision())
                                 .build());
-            });
+            };
         });
     }
 
@@ -319,10 +318,26 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                 : reply;
     }
 
-    private <Q, R> CompletableFuture<R> onLeader(
-            MethodDescriptor<Q, R> method, Q request, Function<StateView, CompletableFuture<R>> answer) {
-        return leader.leading()
-                ? reads.linearizable().thenCompose(Callers.bound(answer))
-                : leader.unary(method, request);
+    /**
+     * Answers on the leader from a linearizable view, or forwards the request to it.
+     *
+     * @param admitted checks the request on any server, and returns how the leader answers it
+     */
+    private <Q, R> void onLeader(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            StreamObserver<R> caller,
+            Supplier<Function<StateView, CompletableFuture<R>>> admitted) {
+        if (leader.leading()) {
+            Replies.confirmedRead(caller, () -> {
+                Function<StateView, CompletableFuture<R>> answer = admitted.get();
+                return reads.linearizable().thenApply(view -> () -> answer.apply(view));
+            });
+        } else {
+            Replies.read(caller, () -> {
+                var unused = admitted.get();
+                return leader.unary(method, request);
+            });
+        }
     }
 }

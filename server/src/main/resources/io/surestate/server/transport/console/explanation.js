@@ -25,6 +25,7 @@ export function explanationPanel() {
       'Waits for': explanation.waitsFor?.map((what) => h('div', {}, what)),
       'Position': explanation.position && `${count(explanation.position)} in the queue`,
       'Expected start': !explanation.partial && expectedStart(explanation),
+      'Queue as of': explanation.forecastAge && `${explanation.forecastAge} ago`,
     }));
     const effects = explanation.constraints ?? [];
     constraints.element.hidden = !effects.length;

@@ -39,7 +39,8 @@ export function queueView({ store, signal }) {
     const jobs = entriesOf(queue);
     const waiting = queue.pendingJobs + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);
-    update(summary, plural(waiting, 'job'), jobs.length < waiting && `; the first ${count(jobs.length)} are shown`);
+    update(summary, plural(waiting, 'job'), jobs.length < waiting && `; the first ${count(jobs.length)} are shown`,
+      queue.forecastAge && `; as of ${queue.forecastAge} ago`);
     reservations.show((await get('reservations', {}, signal)).reservations);
   });
   return [

@@ -1,7 +1,6 @@
 package io.surestate.server.subsystem.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.JobExplanation;
@@ -9,25 +8,14 @@ import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeTemplate;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.server.federation.RegionChannels;
-import io.surestate.server.federation.RemoteJobs;
-import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.statemachine.resource.ResourceKinds;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The estimate that a region gives its peers, while the only node of its pool is off. */
-class DraftEstimateTest {
-    private final BatchCluster cluster = new BatchCluster();
-    private final ExecutorService estimates = Executors.newSingleThreadExecutor();
-
+class DraftEstimateTest extends QueueFixture {
     @BeforeEach
     void putPool() {
         NodePool pool = NodePool.newBuilder()
@@ -41,23 +29,9 @@ class DraftEstimateTest {
                         .addResources(ConfigResource.newBuilder().setPool(ResourceKinds.POOL.admit(pool)))));
     }
 
-    @AfterEach
-    void stop() {
-        estimates.shutdownNow();
-    }
-
     private JobExplanation estimate() {
-        RemoteJobs remote =
-                new RemoteJobs(new RegionChannels(() -> cluster.view().state(), Optional.empty()));
-        CompletableFuture<JobExplanation> answer = new QueueQueries(
-                        cluster.server.core().scheduling(), remote, estimates)
-                .explainDraft(
-                        cluster.view(), JobAdmission.admit(LoneServer.job("draft", 1, 1_000), "default", "anonymous"));
-        await().pollInSameThread().until(() -> {
-            cluster.advanceSeconds(1);
-            return answer.isDone();
-        });
-        return answer.join();
+        return answer(queries.explainDraft(
+                cluster.view(), JobAdmission.admit(LoneServer.job("draft", 1, 1_000), "default", "anonymous")));
     }
 
     @Test

@@ -1,0 +1,114 @@
+package io.surestate.server.subsystem.queue;
+
+import io.surestate.api.JobGates;
+import io.surestate.api.WaitReasons;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.TenantLimits;
+import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.estimate.ExpectedStarts;
+import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.query.JobClassLookup;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Builds the answer to one {@code GetQueue} from a shared forecast. Single use. */
+final class QueueListing {
+    /** Jobs whose texts are not written within this time get none. Later readers continue from there. */
+    private static final long TEXTS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final SchedulingLoop scheduling;
+    private final ForecastThreads clock;
+    private final CachedForecast cached;
+    private final QueueSnapshot snapshot;
+    private final ClusterState present;
+    private final long ageMillis;
+    private final long beganCpuNanos;
+
+    /** @param seen the state that the reader has seen */
+    QueueListing(SchedulingLoop scheduling, ForecastThreads clock, SharedForecast.Answer answer, ClusterState seen) {
+        this.scheduling = scheduling;
+        this.clock = clock;
+        this.cached = answer.forecast();
+        this.snapshot = cached.forecast().snapshot();
+        this.present = seen.revision() > snapshot.state().revision() ? seen : snapshot.state();
+        this.ageMillis = answer.ageMillis();
+        this.beganCpuNanos = clock.cpuNanos();
+    }
+
+    /** Lists the queue of one tenant, or of all if the tenant is empty. Jobs that have left it since the forecast are left out. */
+    GetQueueResponse list(String tenant, int limit, boolean withReasons) {
+        List<QueueSnapshot.Position> queued = cached.forecast().queued(tenant);
+        GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
+                .setSettings(JobFacts.settings(present.meta()))
+                .setPendingJobs(queued.size())
+                .setStatistics(scheduling.statistics())
+                .setRevision(snapshot.state().revision())
+                .setForecastAgeMillis(ageMillis);
+        addTenants(response, tenant);
+        if (limit > 0) {
+            ExpectedStarts starts = cached.forecast().starts();
+            queued.stream()
+                    .filter(position -> present.job(position.job().getUid())
+                            .filter(entry -> JobGates.isSchedulable(entry.job()))
+                            .isPresent())
+                    .limit(limit)
+                    .forEach(position -> response.addJobs(entry(position, starts.of(position), withReasons)));
+        }
+        RegionWaits.addTo(response, snapshot.state(), cached.regionJobs(), tenant, limit);
+        return response.build();
+    }
+
+    private void addTenants(GetQueueResponse.Builder response, String tenant) {
+        long bytes = 0;
+        for (TenantStatus status : snapshot.tenants()) {
+            if ((tenant.isEmpty() || status.getTenant().getName().equals(tenant)) && bytes < ApiLimits.PAGE_BYTES_MAX) {
+                TenantLimits limits =
+                        snapshot.state().policy().limits(status.getTenant().getName());
+                bytes += status.getSerializedSize() + limits.getSerializedSize();
+                response.addTenants(
+                        limits.getSerializedSize() == 0
+                                ? status
+                                : status.toBuilder().setEffectiveLimits(limits).build());
+            }
+        }
+        cached.idleTenants().stream()
+                .filter(status ->
+                        tenant.isEmpty() || status.getTenant().getName().equals(tenant))
+                .forEach(response::addIdleTenants);
+    }
+
+    private QueueEntry entry(QueueSnapshot.Position position, ExpectedStarts.Start start, boolean withReasons) {
+        Job job = position.job();
+        String reason = withReasons ? cached.reason(job.getUid(), this::writeReason) : "";
+        QueueEntry entry = QueueEntry.newBuilder()
+                .setPosition(position.position())
+                .setName(job.getName())
+                .setTenant(job.getTenant())
+                .setUid(job.getUid())
+                .setPriority(job.getSpec().getPriority()
+                        + JobClassLookup.of(snapshot.state(), job.getSpec()).stream()
+                                .mapToInt(JobClass::getPriority)
+                                .sum())
+                .setTimeLimitMillis(job.getSpec().getTimeLimitMillis())
+                .setPredictedRunMillis(snapshot.predict(job).orElse(0))
+                .setExpectedStartMillis(start.time())
+                .setStartBasis(start.basis())
+                .setWaitReason(scheduling.waitReason(job).orElse(WaitReasons.NONE))
+                .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)))
+                .build();
+        QueueEntry completed = NodeWaitEstimates.addTo(entry, scheduling.nodeWait(job.getUid()));
+        return withReasons ? completed : completed.toBuilder().clearReason().build();
+    }
+
+    private Optional<String> writeReason(String uid) {
+        return clock.cpuNanos() - beganCpuNanos < TEXTS_NANOS_MAX ? scheduling.queuedReason(uid) : Optional.empty();
+    }
+}

@@ -1,0 +1,217 @@
+package io.surestate.server.subsystem.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.StartBasis;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.server.fixture.LoneServer;
+import io.surestate.server.subsystem.job.JobAdmission;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One node with two cores is taken for an hour, and one job waits. */
+class SharedForecastTest extends QueueFixture {
+    private static final long HOUR_MILLIS = 3_600_000;
+
+    @BeforeEach
+    void fill() {
+        cluster.node("n1", 2);
+        submit("running", 2, 0);
+        submit("first", 2, 0);
+    }
+
+    private Job submit(String name, int cores, int priority) {
+        return cluster.submit(
+                name,
+                spec -> spec.setTimeLimitMillis(HOUR_MILLIS)
+                        .setPriority(priority)
+                        .getGroupsBuilder(0)
+                        .getResourcesBuilder()
+                        .setCpuMillicores(1_000L * cores));
+    }
+
+    private CompletableFuture<GetQueueResponse> queue() {
+        return queries.queue(cluster.view(), "", 20, true);
+    }
+
+    private CompletableFuture<JobExplanation> explain(String name) {
+        return queries.explain(cluster.view(), cluster.job(name));
+    }
+
+    private static List<String> names(GetQueueResponse queue) {
+        return queue.getJobsList().stream().map(QueueEntry::getName).toList();
+    }
+
+    private SharedForecast shared() {
+        return new SharedForecast(
+                new QueueSnapshots(
+                        cluster.server.core().controllerContext(),
+                        cluster.server.core().scheduling(),
+                        this),
+                this,
+                true);
+    }
+
+    /** Makes the cluster large, and leaves a forecast that took so long that the next must wait. */
+    private void makeForecastsSlow() {
+        for (int job = 0; job < SharedForecast.SMALL_CLUSTER_MAX; job++) {
+            Job.Builder held = LoneServer.job("held" + job, 1, 1_000).toBuilder();
+            held.getSpecBuilder().setHeld(true);
+            cluster.server.submit(held.build());
+        }
+        cpuNanosPerReading = TimeUnit.MILLISECONDS.toNanos(300);
+        answer(queue());
+        cpuNanosPerReading = 0;
+        run(1_000);
+    }
+
+    @Test
+    void aReaderOfASmallClusterSeesTheJobThatItHasJustSubmitted() {
+        answer(queue());
+        submit("second", 2, 0);
+
+        GetQueueResponse queue = answer(queue());
+
+        assertThat(names(queue)).containsExactly("first", "second");
+        assertThat(queue.getForecastAgeMillis()).isZero();
+        assertThat(queue.getJobs(1).getStartBasis()).isEqualTo(StartBasis.START_BASIS_SIMULATED);
+        assertThat(queue.getJobs(1).getExpectedStartMillis() - queue.getJobs(0).getExpectedStartMillis())
+                .isEqualTo(HOUR_MILLIS);
+    }
+
+    @Test
+    void fiftyReadersShareOneForecastWhichIsDroppedOnceNobodyAsks() {
+        SharedForecast shared = shared();
+
+        List<CompletableFuture<SharedForecast.Answer>> readers = Stream.generate(
+                        () -> shared.get(cluster.server.state()))
+                .limit(50)
+                .toList();
+
+        assertThat(readers.stream().map(reader -> answer(reader).forecast()).distinct())
+                .hasSize(1);
+        assertThat(shared.get(cluster.server.state())).isDone();
+        run(60_000);
+        assertThat(isIdle()).isTrue();
+        cluster.server.holdScheduler();
+        CompletableFuture<SharedForecast.Answer> later = shared.get(cluster.server.state());
+        run(5_000);
+        assertThat(answer(later).forecast()).isNotSameAs(readers.get(0).join().forecast());
+    }
+
+    @Test
+    void renewalsTakeAFifthOfACoreHoweverOftenTheQueueChanges() {
+        SharedForecast shared = shared();
+        Set<CachedForecast> forecasts = new HashSet<>();
+        cpuNanosPerReading = TimeUnit.MILLISECONDS.toNanos(20);
+        int seconds = 100;
+
+        for (int round = 0; round < 4 * seconds; round++) {
+            cluster.cancel(submit("passing", 2, 0).getName());
+            var unused = shared.get(cluster.server.state()).thenAccept(answer -> forecasts.add(answer.forecast()));
+            run(250);
+        }
+
+        // The first two seconds of processor time are on credit.
+        assertThat(TimeUnit.NANOSECONDS.toSeconds(cpuNanos())).isBetween(seconds / 10L, seconds / 5L + 2);
+        assertThat(forecasts).hasSizeGreaterThan(10);
+    }
+
+    @Test
+    void aLargeClusterAnswersAtOnceFromTheOlderForecastAndSaysSo() {
+        submit("gone", 2, 0);
+        makeForecastsSlow();
+        cluster.cancel("gone");
+        submit("second", 2, 0);
+
+        CompletableFuture<GetQueueResponse> old = queue();
+
+        assertThat(old).isDone();
+        assertThat(names(old.join())).containsExactly("first");
+        assertThat(old.join().getForecastAgeMillis()).isEqualTo(1_000);
+        run(10_000);
+        assertThat(names(answer(queue()))).containsExactly("first", "second");
+    }
+
+    @Test
+    void tenantsAndCountsDoNotWaitForASlowForecast() {
+        makeForecastsSlow();
+        submit("second", 2, 0);
+
+        GetQueueResponse counts = answer(queries.queue(cluster.view(), "", 0, true));
+
+        assertThat(counts.getPendingJobs()).isEqualTo(2);
+        assertThat(counts.getForecastAgeMillis()).isZero();
+    }
+
+    @Test
+    void jobsThatAreNewerThanTheForecastAreExplained() {
+        makeForecastsSlow();
+        submit("urgent", 2, 5);
+        submit("huge", 3, 0);
+        cluster.submit(
+                "after",
+                spec -> spec.getDependenciesBuilder()
+                        .addAfterOk(cluster.job("urgent").getUid()));
+        Job draft = JobAdmission.admit(LoneServer.job("draft", 1, 1_000), "default", "anonymous");
+
+        JobExplanation urgent = explain("urgent").getNow(JobExplanation.getDefaultInstance());
+        JobExplanation huge = explain("huge").join();
+        JobExplanation after = explain("after").join();
+        JobExplanation drafted = queries.explainDraft(cluster.view(), draft).join();
+
+        assertThat(urgent.getForecastAgeMillis()).isEqualTo(1_000);
+        assertThat(urgent.getPosition()).isEqualTo(1);
+        assertThat(urgent.getBindingConstraint()).isEqualTo("cpu");
+        assertThat(urgent.getStartBasis()).isEqualTo(StartBasis.START_BASIS_EXTRAPOLATED);
+        assertThat(huge.getWaitsForList()).containsExactly("new hardware: it does not fit the empty cluster");
+        assertThat(after.getReason()).contains("urgent");
+        assertThat(after.getExpectedStartMillis()).isZero();
+        assertThat(drafted.getPosition()).isEqualTo(2);
+    }
+
+    @Test
+    void anExplanationDoesNotDependOnThoseBeforeIt() {
+        submit("urgent", 2, 5);
+        submit("small", 1, 0);
+        JobExplanation alone = answer(explain("first"));
+        run(60_000);
+
+        answer(explain("urgent"));
+        answer(explain("small"));
+
+        assertThat(answer(explain("first"))).isEqualTo(alone);
+    }
+
+    @Test
+    void answersComeWhileTheSchedulerIsInALongPass() {
+        cluster.server.holdScheduler();
+        submit("second", 2, 0);
+
+        CompletableFuture<GetQueueResponse> queue = queue();
+        run(1_000);
+
+        assertThat(names(answer(queue))).containsExactly("first", "second");
+        submit("third", 2, 0);
+        assertThat(answer(explain("third")).getPosition()).isEqualTo(3);
+    }
+
+    @Test
+    void aReaderCanDoWithoutTheTextsOfReasons() {
+        QueueEntry entry = answer(queries.queue(cluster.view(), "", 20, false)).getJobs(0);
+
+        assertThat(entry.getReason()).isEmpty();
+        assertThat(entry.getWaitReason().getCode()).isEqualTo(WaitCode.WAIT_CODE_RESOURCES);
+        assertThat(answer(queue()).getJobs(0).getReason()).contains("0 of 1");
+    }
+}
