@@ -200,6 +200,80 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="2.5"}', values: '0+5x30'}
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="10.0"}', values: '0+10x30'}
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="+Inf"}', values: '0+10x30'}
+      - {series: 'surestate_scheduler_running_pass_seconds{instance="s1"}', values: '0+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateSchedulerSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: s1}
+            exp_annotations:
+              summary: The scheduler's passes on s1 are slow
+              runbook_url: docs/operate/runbook.md#surestateschedulerslow
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="2.5"}', values: '9+0x30'}
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="10.0"}', values: '9+0x30'}
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="+Inf"}', values: '9+0x30'}
+      - {series: 'surestate_scheduler_running_pass_seconds{instance="s1"}', values: '0+60x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateSchedulerSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: s1}
+            exp_annotations:
+              summary: The scheduler's passes on s1 are slow
+              runbook_url: docs/operate/runbook.md#surestateschedulerslow
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="2.5"}', values: '0+10x30'}
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="10.0"}', values: '0+10x30'}
+      - {series: 'surestate_scheduler_pass_duration_seconds_bucket{instance="s1",le="+Inf"}', values: '0+10x30'}
+      - {series: 'surestate_scheduler_running_pass_seconds{instance="s1"}', values: '1+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateSchedulerSlow
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_scheduler_jobs_set_aside{instance="s1"}', values: '0+0x20 1+0x9'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateJobsSetAside
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The scheduler leaves out jobs because a pass failed on them
+              runbook_url: docs/operate/runbook.md#surestatejobssetaside
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_scheduler_jobs_set_aside{instance="s1"}', values: '1+0x20 0+0x9'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateJobsSetAside
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_planner_failures_total{instance="s1",planner="SchedulingLoop"}', values: '0+0x20 1+0x9'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestatePlannerFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: s1, planner: SchedulingLoop}
+            exp_annotations:
+              summary: The planner SchedulingLoop on s1 has failed
+              runbook_url: docs/operate/runbook.md#surestateplannerfailed
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_planner_failures_total{instance="s1",planner="SchedulingLoop"}', values: '0+0x2 1+0x27'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestatePlannerFailed
+        exp_alerts: []
+  - interval: 1m
+    input_series:
       - {series: 'surestate_disk_free_bytes{instance="s1"}', values: '5000000000+0x30'}
       - {series: 'surestate_disk_size_bytes{instance="s1"}', values: '100000000000+0x30'}
     alert_rule_test:

@@ -73,6 +73,25 @@ groups:
         annotations:
           summary: The controllers of {{ $labels.instance }} have little time left
           runbook_url: docs/operate/runbook.md#surestateleaderloopbusy
+      - alert: SurestateSchedulerSlow
+        expr: histogram_quantile(0.99, rate(surestate_scheduler_pass_duration_seconds_bucket[5m])) > 2.5 or surestate_scheduler_running_pass_seconds > 2.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The scheduler's passes on {{ $labels.instance }} are slow
+          runbook_url: docs/operate/runbook.md#surestateschedulerslow
+      - alert: SurestateJobsSetAside
+        expr: max(surestate_scheduler_jobs_set_aside) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The scheduler leaves out jobs because a pass failed on them
+          runbook_url: docs/operate/runbook.md#surestatejobssetaside
+      - alert: SurestatePlannerFailed
+        expr: sum by (instance, planner) (increase(surestate_planner_failures_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The planner {{ $labels.planner }} on {{ $labels.instance }} has failed
+          runbook_url: docs/operate/runbook.md#surestateplannerfailed
       - alert: SurestateDiskLow
         expr: surestate_disk_free_bytes < 1024 * 1024 * 1024 or surestate_disk_free_bytes < 0.1 * surestate_disk_size_bytes
         for: 5m

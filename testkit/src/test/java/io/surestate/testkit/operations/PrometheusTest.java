@@ -116,6 +116,9 @@ class PrometheusTest {
                         JSON.readTree(conf("grafana/surestate.json")).findValues("expr")) {
                     await(query.asText()).atMost(PATIENCE).ignoreExceptions().until(() -> {
                         cluster.ssctl(admin, "job get missing");
+                        if (query.asText().contains("surestate_scheduler_")) {
+                            cluster.ssctl(admin, "job run --cpu 100m --memory 16Mi -- true");
+                        }
                         cluster.ssctl(admin, "tenant set default --weight 1");
                         return values(query.asText()
                                         .replace("$__rate_interval", "1m")
