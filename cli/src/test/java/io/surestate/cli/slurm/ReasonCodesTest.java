@@ -192,6 +192,7 @@ class ReasonCodesTest {
 
         assertThat(run("sinfo -h -o %T|%E")).isEqualTo(expected);
         assertThat(run("sinfo -hR -o %N")).isEqualTo(listed);
+        assertThat(run("sinfo -h")).contains(listed.isEmpty() ? " idle " : " mix ");
     }
 
     @Test

@@ -4,12 +4,14 @@ import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeFilter;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.connect.Session;
 import io.surestate.command.output.Resource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Fetches all nodes with their usage. */
 public final class NodeLists {
@@ -35,17 +37,36 @@ public final class NodeLists {
         return listed(session).nodes();
     }
 
+    /**
+     * Returns all nodes, ordered by name, with only the pool and the classes of their specs. A node that has conditions also keeps its
+     * devices. The hardware of thousands of nodes would otherwise keep the garbage collector busy.
+     */
+    public static List<Entry> withoutHardware(Session session) {
+        return listed(session, NodeFilter.getDefaultInstance(), NodeLists::withoutHardware)
+                .nodes();
+    }
+
+    private static Node withoutHardware(Node node) {
+        NodeSpec spec = node.getSpec();
+        return node.toBuilder()
+                .setSpec(NodeSpec.newBuilder()
+                        .setPool(spec.getPool())
+                        .addAllJobClasses(spec.getJobClassesList())
+                        .addAllDevices(node.getStatus().getConditionsCount() > 0 ? spec.getDevicesList() : List.of()))
+                .build();
+    }
+
     /** Returns at least one node for each combination of totals, pool and classes. */
     public static List<Entry> shapes(Session session) {
-        return listed(session, NodeFilter.newBuilder().setOnePerShape(true).build())
+        return listed(session, NodeFilter.newBuilder().setOnePerShape(true).build(), UnaryOperator.identity())
                 .nodes();
     }
 
     public static Listed listed(Session session) {
-        return listed(session, NodeFilter.getDefaultInstance());
+        return listed(session, NodeFilter.getDefaultInstance(), UnaryOperator.identity());
     }
 
-    private static Listed listed(Session session, NodeFilter filter) {
+    private static Listed listed(Session session, NodeFilter filter, UnaryOperator<Node> kept) {
         List<Entry> nodes = new ArrayList<>();
         long revision = 0;
         for (ListNodesResponse reply : session.pages(
@@ -56,7 +77,7 @@ public final class NodeLists {
                         .build(),
                 ListNodesResponse::getPage)) {
             for (int i = 0; i < reply.getNodesCount(); i++) {
-                nodes.add(new Entry(reply.getNodes(i), reply.getUsages(i)));
+                nodes.add(new Entry(kept.apply(reply.getNodes(i)), reply.getUsages(i)));
             }
             revision = reply.getRevision();
         }

@@ -72,13 +72,17 @@ final class Sinfo extends SlurmCommand {
         Optional<RowFormat<NodeRow>> given = options.has(SinfoOption.FORMAT) || options.has(SinfoOption.FORMAT_BY_NAME)
                 ? Optional.of(new RowFormat<>(columns, options, ""))
                 : Optional.empty();
+        boolean mayNeedHardware = given.isPresent()
+                || Stream.of(SinfoOption.LONG, SinfoOption.JSON, SinfoOption.SORT)
+                        .anyMatch(options::has);
         Listing listing = new Listing(context, connection, options);
         listing.run(session -> {
             if (options.has(SinfoOption.RESERVATION)) {
                 printReservations(session, options);
                 return;
             }
-            List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
+            List<NodeLists.Entry> all =
+                    new ArrayList<>(mayNeedHardware ? NodeLists.all(session) : NodeLists.withoutHardware(session));
             NodeFacts facts =
                     new NodeFacts(session, context.environment(), context.time().millis());
             Partitions partitions = facts.partitions();
@@ -128,14 +132,14 @@ final class Sinfo extends SlurmCommand {
                         .toList();
         // The nodes are keyed by name, so that a line without a partition counts a node of several partitions once.
         Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
-        boolean byPartition = facts.partitions().areClasses() && !options.has(SinfoOption.BY_NODE);
+        boolean byNode = options.has(SinfoOption.BY_NODE);
+        boolean byPartition = facts.partitions().areClasses() && !byNode;
         for (NodeRow single : columns.sort(
                 nodes.map(node -> new NodeRow(node, facts)).toList(), byPartition ? List.of("R", "n") : List.of("n"))) {
             String name = single.first().node().getName();
-            List<String> key = Stream.concat(
-                            Stream.of(options.has(SinfoOption.BY_NODE) ? name : ""),
-                            common.stream().map(column -> column.text(single)))
-                    .toList();
+            List<String> key = new ArrayList<>();
+            key.add(byNode ? name : "");
+            common.forEach(column -> key.add(column.text(single)));
             rows.computeIfAbsent(key, absent -> new LinkedHashMap<>()).putIfAbsent(name, single.first());
         }
         return rows.values().stream()
@@ -182,8 +186,10 @@ final class Sinfo extends SlurmCommand {
                 && !options.has(NodeColumns.state(entry).equals("down") ? SinfoOption.RESPONDING : SinfoOption.DEAD)
                 && (!options.has(SinfoOption.LIST_REASONS)
                         || NodeColumns.reason(entry).isPresent())
-                && states.stream()
-                        .anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, facts, state)));
+                && (states.contains("all")
+                        || states.stream()
+                                .anyMatch(all ->
+                                        Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, facts, state))));
     }
 
     /** As in sbatch, a name that is no pool has no effect in a cluster without classes. */

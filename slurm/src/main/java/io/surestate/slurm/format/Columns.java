@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Holds the fields that a command can print of each row, by letter and by name. */
 public final class Columns<T> {
-    private static final Pattern NUMBER = Pattern.compile("[0-9]+");
+    private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
+    private static final CharMatcher NO_DIGIT = DIGIT.negate();
     private static final int SORTED_DIGITS = 20;
     private final Map<String, Column<T>> byKey = new TreeMap<>();
 
@@ -143,9 +143,18 @@ public final class Columns<T> {
                 .orElse(rows);
     }
 
+    /** Pads each number in a text with zeros. It avoids regular expressions, because it runs for every row of a sorted list. */
     public static String sortable(String text) {
-        return NUMBER.matcher(text)
-                .replaceAll(number ->
-                        "0".repeat(Math.max(0, SORTED_DIGITS - number.group().length())) + number.group());
+        StringBuilder padded = new StringBuilder();
+        int copied = 0;
+        for (int start = DIGIT.indexIn(text); start >= 0; start = DIGIT.indexIn(text, copied)) {
+            int other = NO_DIGIT.indexIn(text, start);
+            int end = other < 0 ? text.length() : other;
+            padded.append(text, copied, start)
+                    .append("0".repeat(Math.max(0, SORTED_DIGITS - (end - start))))
+                    .append(text, start, end);
+            copied = end;
+        }
+        return padded.append(text, copied, text.length()).toString();
     }
 }

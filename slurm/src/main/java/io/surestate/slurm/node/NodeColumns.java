@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -37,6 +38,7 @@ import java.util.stream.Collectors;
 public final class NodeColumns {
     private static final Map<String, String> SHORT_STATES =
             Map.of("allocated", "alloc", "mixed", "mix", "drained", "drain", "draining", "drng", "future", "futr");
+    private static final Set<String> AVAILABLE_STATES = Set.of("idle", "mixed", "allocated");
     private static final Map<String, String> POWER_SUFFIXES =
             Map.of("powered_down", "~", "powering_up", "#", "powering_down", "%");
 
@@ -97,7 +99,8 @@ public final class NodeColumns {
     }
 
     public static String shortState(NodeLists.Entry entry) {
-        return SHORT_STATES.getOrDefault(state(entry), state(entry));
+        String state = state(entry);
+        return SHORT_STATES.getOrDefault(state, state);
     }
 
     /** Returns a base state, and then flags. */
@@ -123,7 +126,7 @@ public final class NodeColumns {
     }
 
     private static boolean isAvailable(NodeLists.Entry entry) {
-        return state(entry).matches("idle|mixed|allocated");
+        return AVAILABLE_STATES.contains(state(entry));
     }
 
     private void add(String keys, String heading, Function<NodeLists.Entry, Object> value) {
@@ -353,6 +356,9 @@ public final class NodeColumns {
 
     /** Returns a condition under which no task can use any device of the node. */
     private static Optional<NodeCondition> withheldDevices(NodeLists.Entry entry) {
+        if (entry.node().getStatus().getConditionsCount() == 0) {
+            return Optional.empty();
+        }
         List<Device> devices = entry.node().getSpec().getDevicesList();
         return entry.node().getStatus().getConditionsList().stream()
                 .filter(condition -> !devices.isEmpty()
