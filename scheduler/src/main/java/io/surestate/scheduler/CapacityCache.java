@@ -62,7 +62,7 @@ final class CapacityCache {
 
     private boolean sleeps = true;
     private long searches;
-    private List<NodeOffer> last = List.of();
+    private NodeOffer[] last = new NodeOffer[0];
     private NodeSet all = NodeSet.of();
     /** Caches the nodes of each scope that was used since the last view. */
     private final Map<NodeScope, NodeSet> scopes = new LinkedHashMap<>();
@@ -83,12 +83,13 @@ final class CapacityCache {
 
     /** Updates all rows from the view. */
     void show(PlacementView view) {
-        boolean sameNodes = sameNodes(view.nodes());
+        NodeOffer[] offers = view.nodes().toArray(new NodeOffer[0]);
+        boolean sameNodes = sameNodes(offers);
         boolean moved = !sameNodes && emptyMissing(view);
         List<NodeRow> added = new ArrayList<>();
-        for (int i = 0; i < view.nodes().size(); i++) {
-            NodeOffer offer = view.nodes().get(i);
-            if (sameNodes && isThatOf(offer, last.get(i))) {
+        for (int i = 0; i < offers.length; i++) {
+            NodeOffer offer = offers[i];
+            if (sameNodes && isThatOf(offer, last[i])) {
                 continue;
             }
             Optional<NodeOffer> before = Optional.ofNullable(shown.put(offer.name(), offer));
@@ -102,7 +103,7 @@ final class CapacityCache {
         }
         touched.keySet().forEach(name -> replace(offer(name)));
         touched.clear();
-        last = view.nodes();
+        last = offers;
         capacity.addAll(added);
         all = all.size() == capacity.size() ? all : NodeSet.range(0, capacity.size());
         consumables = view.consumables();
@@ -132,11 +133,10 @@ final class CapacityCache {
     }
 
     /** Returns whether these are the nodes of the last view, in the same order. */
-    private boolean sameNodes(List<NodeOffer> nodes) {
-        boolean same = nodes.size() == last.size();
-        for (int i = 0; same && i < nodes.size(); i++) {
-            same = isThatOf(nodes.get(i), last.get(i))
-                    || nodes.get(i).name().equals(last.get(i).name());
+    private boolean sameNodes(NodeOffer[] nodes) {
+        boolean same = nodes.length == last.length;
+        for (int i = 0; same && i < nodes.length; i++) {
+            same = isThatOf(nodes[i], last[i]) || nodes[i].name().equals(last[i].name());
         }
         return same;
     }
@@ -303,7 +303,7 @@ final class CapacityCache {
     private NodeSet nodes(NodeScope scope) {
         return scope.equals(NodeScope.ALL)
                 ? all
-                : scopes.computeIfAbsent(scope, same -> shared(all.filter(node -> scope.allows(capacity.node(node)))));
+                : scopes.computeIfAbsent(scope, same -> shared(scope.nodesOf(capacity, all)));
     }
 
     private NodeSet shared(NodeSet nodes) {

@@ -6,9 +6,9 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Link;
 import io.surestate.api.v1.Nic;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PcieSwitch;
 import io.surestate.api.v1.Storage;
+import io.surestate.scheduler.capacity.CoreLayout;
 import io.surestate.scheduler.capacity.DeviceClass;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
@@ -20,11 +20,7 @@ public final class NodeRows {
     /** Begins the row of a node. The caller adds its epoch and penalty. */
     public static NodeRowBuilder of(String name, NodeSpec spec, FreeAmounts free) {
         NodeRowBuilder row = NodeRow.builder(name).describedBy(spec).memory(spec.getMemoryBytes(), free.memoryBytes());
-        for (NumaNode numaNode : spec.getNumaList()) {
-            for (int core : numaNode.getCoreIdsList()) {
-                row.core(core, free.coreMilli(core), numaNode.getId());
-            }
-        }
+        row.cores(CoreLayout.of(spec.getNumaList()), free::coreMilli);
         for (Device device : spec.getDevicesList()) {
             DeviceClass type = new DeviceClass(
                     device.getKind(),

@@ -1,7 +1,6 @@
 package io.surestate.scheduler;
 
 import io.surestate.scheduler.capacity.ClusterCapacity;
-import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.GroupRequest;
@@ -99,9 +98,9 @@ final class SleepingSearches {
     }
 
     private boolean holdsTask(GangRequest gang, int node) {
-        NodeRow row = capacity.node(node);
+
         for (GroupRequest group : gang.groups()) {
-            if (row.devicesFreeMilli() >= group.shape().deviceMilli() && TaskCapacity.on(row, group.shape()) > 0) {
+            if (TaskCapacity.on(capacity, node, group.shape()) > 0) {
                 return true;
             }
         }

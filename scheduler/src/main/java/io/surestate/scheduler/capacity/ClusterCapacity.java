@@ -5,8 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
@@ -24,7 +27,12 @@ public final class ClusterCapacity {
     private final List<NodeRow> nodes = new ArrayList<>();
     private final int[] changeLog = new int[CHANGES_KEPT];
     private final DomainAccount domains = new DomainAccount();
+    private final Map<String, Integer> indices = new LinkedHashMap<>();
     private long[] lastChanges;
+
+    /** Repeats what each row has free of its devices. On a full cluster that rules out most nodes, without a look at their rows. */
+    private long[] devicesFreeMilli;
+
     private long changeCount;
     private long reindexCount;
 
@@ -33,6 +41,7 @@ public final class ClusterCapacity {
         nodes.addAll(rows);
         sort();
         lastChanges = new long[nodes.size()];
+        devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
     }
 
     private void sort() {
@@ -53,14 +62,35 @@ public final class ClusterCapacity {
         return nodes.get(index);
     }
 
+    /** Returns whether the node's devices have less free in all than one task needs. */
+    public boolean lacksDevices(int node, Shape shape) {
+        return devicesFreeMilli[node] < shape.deviceMilli();
+    }
+
     public DomainAccount domains() {
         return domains;
     }
 
     /** Returns the index of the node of that name, or empty. */
     public OptionalInt indexOf(String name) {
-        int at = search(name);
-        return at >= 0 ? OptionalInt.of(at) : OptionalInt.empty();
+        if (indices.isEmpty()) {
+            nodes.forEach(node -> indices.put(node.name(), indices.size()));
+        }
+        Integer at = indices.get(name);
+        return at == null ? OptionalInt.empty() : OptionalInt.of(at);
+    }
+
+    /** Returns those of these nodes that it has. */
+    public NodeSet indicesOf(Set<String> names) {
+        int[] found = new int[names.size()];
+        int count = 0;
+        for (String name : names) {
+            OptionalInt at = indexOf(name);
+            if (at.isPresent()) {
+                found[count++] = at.getAsInt();
+            }
+        }
+        return NodeSet.of(Arrays.copyOf(found, count));
     }
 
     private int search(String name) {
@@ -120,10 +150,12 @@ public final class ClusterCapacity {
     }
 
     private void reindexed() {
+        indices.clear();
         reindexCount++;
         changeCount++;
         lastChanges = new long[nodes.size()];
         Arrays.fill(lastChanges, changeCount);
+        devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
     }
 
     /** Takes the resources of the fit. If they are not free, it throws and changes nothing. */
@@ -143,6 +175,7 @@ public final class ClusterCapacity {
     private void touch(int node) {
         changeLog[(int) (changeCount % CHANGES_KEPT)] = node;
         lastChanges[node] = ++changeCount;
+        devicesFreeMilli[node] = nodes.get(node).devicesFreeMilli();
     }
 
     /**

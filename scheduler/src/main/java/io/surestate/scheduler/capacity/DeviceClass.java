@@ -2,6 +2,8 @@ package io.surestate.scheduler.capacity;
 
 import io.surestate.api.v1.DeviceKind;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * The attributes of a device that a request can select by. Immutable.
@@ -12,7 +14,24 @@ import java.util.List;
 public record DeviceClass(
         DeviceKind kind, String model, String vendor, String partition, long memoryBytes, List<String> capabilities) {
     public DeviceClass {
-        capabilities = capabilities.stream().distinct().sorted().toList();
+        capabilities = capabilities.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(capabilities));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        // Rankings compare the classes of all nodes, and a record's own method is slow until it is compiled.
+        return other instanceof DeviceClass that
+                && kind == that.kind
+                && memoryBytes == that.memoryBytes
+                && model.equals(that.model)
+                && vendor.equals(that.vendor)
+                && partition.equals(that.partition)
+                && capabilities.equals(that.capabilities);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(kind, model, vendor, partition, memoryBytes, capabilities);
     }
 
     /** Creates the class of a whole device of which nothing else is known. */

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.capacity;
 
 import io.surestate.api.Names;
-import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Tracks the free thousandths of each core. A task has its whole cores to itself. The fraction of its request goes to
@@ -10,6 +10,7 @@ import java.util.Arrays;
 final class ExactCores implements Cores {
     private static final int WHOLE_MILLI = 1000;
 
+    private final CoreLayout layout;
     private final int[] ids;
     private final int[] free;
     private final int[] numaNodes;
@@ -17,18 +18,14 @@ final class ExactCores implements Cores {
     private int wholeFree;
     private int partialMax;
 
-    /**
-     * Takes arrays in ascending order of core ids. {@code free} is in thousandths of a core, and an unknown NUMA node
-     * is -1.
-     */
-    ExactCores(int[] ids, int[] free, int[] numaNodes) {
-        this.ids = ids.clone();
-        this.free = free.clone();
-        this.numaNodes = numaNodes.clone();
+    /** @param freeMilli gives the free thousandths of the core with an id */
+    ExactCores(CoreLayout layout, IntUnaryOperator freeMilli) {
+        this.layout = layout;
+        this.ids = layout.ids;
+        this.numaNodes = layout.numaNodes;
+        this.free = new int[ids.length];
         for (int i = 0; i < ids.length; i++) {
-            if (i > 0 && ids[i] <= ids[i - 1]) {
-                throw new IllegalArgumentException(Names.message("core", Integer.toString(ids[i]), "ascending ids"));
-            }
+            free[i] = freeMilli.applyAsInt(ids[i]);
             if (free[i] < 0 || free[i] > WHOLE_MILLI) {
                 throw new IllegalArgumentException(Names.message("free", Integer.toString(free[i]), "0-1000"));
             }
@@ -168,7 +165,7 @@ final class ExactCores implements Cores {
     }
 
     private int position(int id) {
-        int position = Arrays.binarySearch(ids, id);
+        int position = layout.position(id);
         if (position < 0) {
             throw new IllegalArgumentException(Names.message("core", Integer.toString(id), "a core of the node"));
         }

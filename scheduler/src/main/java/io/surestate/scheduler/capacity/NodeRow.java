@@ -46,8 +46,9 @@ public final class NodeRow {
         pressure = from.pressure;
         memoryCapacityBytes = from.memoryCapacityBytes;
         memoryFreeBytes = from.memoryFreeBytes;
-        cores = from.buildCores();
-        numaNodes = from.numaNodes();
+        CoreLayout layout = from.layout();
+        cores = from.buildCores(layout);
+        numaNodes = layout.distinctNumaNodes;
         devices = from.buildDevices();
         devicesUsableMilli = Math.max(from.devicesUsableMilli, devices.freeMilli());
         links = from.buildLinks(devices);

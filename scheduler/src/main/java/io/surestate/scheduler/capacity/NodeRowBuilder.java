@@ -10,9 +10,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link NodeRow}. Not thread-safe. */
 public final class NodeRowBuilder {
@@ -23,7 +27,10 @@ public final class NodeRowBuilder {
     record Switched(List<Integer> ordinals, List<String> nics) {}
 
     final String name;
-    final List<int[]> coreFree = new ArrayList<>();
+    private final List<int[]> singleCores = new ArrayList<>();
+    private final Map<Integer, Integer> singleCoresFree = new LinkedHashMap<>();
+    private @Nullable CoreLayout layout;
+    private IntUnaryOperator coreFreeMilli = id -> singleCoresFree.getOrDefault(id, 0);
     final List<Device> devices = new ArrayList<>();
     final List<Joined> links = new ArrayList<>();
     final List<Consumable> named = new ArrayList<>();
@@ -92,7 +99,15 @@ public final class NodeRowBuilder {
 
     /** Adds a core of a NUMA node. */
     public NodeRowBuilder core(int id, int freeMilli, int numaNode) {
-        coreFree.add(new int[] {id, freeMilli, numaNode});
+        singleCores.add(new int[] {id, numaNode});
+        singleCoresFree.put(id, freeMilli);
+        return this;
+    }
+
+    /** Sets all cores at once, with the free thousandths of each id. */
+    public NodeRowBuilder cores(CoreLayout cores, IntUnaryOperator freeMilli) {
+        layout = cores;
+        coreFreeMilli = freeMilli;
         return this;
     }
 
@@ -165,26 +180,14 @@ public final class NodeRowBuilder {
         return new NodeRow(this);
     }
 
-    Cores buildCores() {
-        coreFree.sort(Comparator.comparingInt(core -> core[0]));
-        return coreFree.isEmpty()
+    Cores buildCores(CoreLayout cores) {
+        return cores.ids.length == 0
                 ? new FlatCores(flatCapacityMilli, flatFreeMilli)
-                : new ExactCores(
-                        column(coreFree, core -> core[0]),
-                        column(coreFree, core -> core[1]),
-                        column(coreFree, core -> core[2]));
+                : new ExactCores(cores, coreFreeMilli);
     }
 
-    int[] numaNodes() {
-        int[] nodes = column(coreFree, core -> core[2]);
-        Arrays.sort(nodes);
-        int distinct = 0;
-        for (int node : nodes) {
-            if (distinct == 0 || nodes[distinct - 1] != node) {
-                nodes[distinct++] = node;
-            }
-        }
-        return Arrays.copyOf(nodes, distinct);
+    CoreLayout layout() {
+        return layout == null ? new CoreLayout(singleCores) : layout;
     }
 
     /**

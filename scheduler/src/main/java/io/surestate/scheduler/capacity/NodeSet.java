@@ -22,10 +22,15 @@ public final class NodeSet {
 
     /** Takes the indices in any order, and drops duplicates. */
     public static NodeSet of(int... nodes) {
-        return new NodeSet(
-                nodes.length == 1
-                        ? nodes.clone()
-                        : Arrays.stream(nodes).sorted().distinct().toArray());
+        int[] sorted = nodes.clone();
+        Arrays.sort(sorted);
+        int count = 0;
+        for (int node : sorted) {
+            if (count == 0 || sorted[count - 1] != node) {
+                sorted[count++] = node;
+            }
+        }
+        return new NodeSet(count == sorted.length ? sorted : Arrays.copyOf(sorted, count));
     }
 
     /** Returns the indices from {@code first} up to, but not including, {@code end}. */

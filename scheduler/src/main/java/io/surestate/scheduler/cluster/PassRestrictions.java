@@ -28,6 +28,20 @@ final class PassRestrictions {
      * @param quota identifies the jobs for which quota is reserved
      */
     record Key(List<String> windows, long backfill, long quota) {
+        /** A pass compares keys for every request, and a record's own methods are slow until they are compiled. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key key
+                    && backfill == key.backfill
+                    && quota == key.quota
+                    && windows.equals(key.windows);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(31 * backfill + quota) + (windows.isEmpty() ? 0 : windows.hashCode());
+        }
+
         /** Returns whether the job must stay off the backfill reservation. */
         boolean isBehindHead() {
             return backfill != 0;

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Telemetry;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.NodeScope;
@@ -84,7 +85,18 @@ final class PassSearch {
             replicas.placed(entry.job(), result.placement().get());
         }
         parts.budget().searched(began, result.placement().isPresent());
-        return result.placement();
+        return result.placement().map(this::withTelemetry);
+    }
+
+    private GangPlacement withTelemetry(GangPlacement gang) {
+        GangPlacement.Builder recorded = gang.toBuilder();
+        for (int at = 0; at < gang.getPlacementsCount(); at++) {
+            Telemetry telemetry = signals.of(gang.getPlacements(at).getNode());
+            if (!telemetry.equals(Telemetry.getDefaultInstance())) {
+                recorded.getPlacementsBuilder(at).setTelemetry(telemetry);
+            }
+        }
+        return recorded.build();
     }
 
     private NodeScope permitted(PendingJobs.Entry entry, long limit, PassRestrictions.Key key) {
@@ -175,8 +187,10 @@ final class PassSearch {
         }
         return Optional.of(preferredScopes.computeIfAbsent(
                 List.of(scope, PassRestrictions.names(own), lent.size()),
-                same -> scope.filter(
-                        node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
+                same -> own.isEmpty()
+                        ? scope.within(lent)
+                        : scope.filter(
+                                node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
     }
 
     private List<Window> ownWindows(RequestClass requests) {

@@ -10,11 +10,10 @@ import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.capacity.TaskFilter;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the node closest to fitting one more task, for pending reasons. */
@@ -51,43 +50,72 @@ final class NearestFit {
     }
 
     private String next(Shape shape, NodeSet nodes, Function<NodeRow, Shortage> missing) {
-        List<NodeRow> there = rows(nodes)
-                .filter(row -> staticFilters(shape).allMatch(filter -> filter.allows(row)))
-                .toList();
-        List<NodeRow> able = there.stream().filter(row -> couldHold(row, shape)).toList();
-        for (TaskFilter filter : shape.others().filters()) {
+        List<TaskFilter> fixed = staticFilters(shape).toList();
+        List<NodeRow> there = new ArrayList<>();
+        List<NodeRow> able = new ArrayList<>();
+        for (int at = 0; at < nodes.size(); at++) {
+            NodeRow row = capacity.node(nodes.get(at));
+            if (row.hasAnything() && allow(fixed, row)) {
+                there.add(row);
+                if (couldHold(row, shape)) {
+                    able.add(row);
+                }
+            }
+        }
+        List<TaskFilter> filters = shape.others().filters();
+        for (TaskFilter filter : filters) {
             // A task that takes its whole node leaves none for the next.
             if (!able.isEmpty()
                     && (filter.extent() != Extent.REQUEST || able.stream().noneMatch(filter::allows))) {
                 return filter.reason();
             }
         }
-        return (able.isEmpty() ? there : able)
-                .stream()
-                        .filter(row -> able.isEmpty()
-                                || shape.others().filters().stream().allMatch(filter -> filter.allows(row)))
-                        .map(missing)
-                        .min(Comparator.naturalOrder())
-                        .map(shortage -> "the next would start with " + shortage.describe())
-                        .orElse("no further node that it may use is ready");
+        Shortage nearest = null;
+        for (NodeRow row : able.isEmpty() ? there : able) {
+            if (able.isEmpty() || allow(filters, row)) {
+                Shortage shortage = missing.apply(row);
+                nearest = nearest == null || shortage.compareTo(nearest) < 0 ? shortage : nearest;
+            }
+        }
+        return nearest == null
+                ? "no further node that it may use is ready"
+                : "the next would start with " + nearest.describe();
+    }
+
+    /** This and {@link #couldHold} run for every node and every reason, where a stream would cost more than the test. */
+    private static boolean allow(List<TaskFilter> filters, NodeRow row) {
+        for (TaskFilter filter : filters) {
+            if (!filter.allows(row)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns whether the node could fit one task if it were empty, ignoring consumables. */
     private static boolean couldHold(NodeRow row, Shape shape) {
-        return row.cpuCapacityMilli() >= shape.cpuMilli()
-                && row.memoryCapacityBytes() >= shape.memoryBytes()
-                && shape.devices().stream().allMatch(request -> accepted(row, request) >= request.count())
-                && IntStream.range(0, row.deviceCount())
-                                .filter(position -> shape.devices().stream()
-                                        .anyMatch(request -> request.accepts(row.deviceClass(position))))
-                                .count()
-                        >= shape.deviceCount();
+        if (row.cpuCapacityMilli() < shape.cpuMilli() || row.memoryCapacityBytes() < shape.memoryBytes()) {
+            return false;
+        }
+        for (DeviceRequirement request : shape.devices()) {
+            if (accepted(row, List.of(request)) < request.count()) {
+                return false;
+            }
+        }
+        return shape.devices().size() < 2 || accepted(row, shape.devices()) >= shape.deviceCount();
     }
 
-    private static long accepted(NodeRow row, DeviceRequirement request) {
-        return IntStream.range(0, row.deviceCount())
-                .filter(position -> request.accepts(row.deviceClass(position)))
-                .count();
+    /** Counts the devices that any of the requests accepts. */
+    private static int accepted(NodeRow row, List<DeviceRequirement> requests) {
+        int devices = 0;
+        for (int position = 0; position < row.deviceCount(); position++) {
+            boolean accepted = false;
+            for (DeviceRequirement request : requests) {
+                accepted |= request.accepts(row.deviceClass(position));
+            }
+            devices += accepted ? 1 : 0;
+        }
+        return devices;
     }
 
     private static Stream<TaskFilter> staticFilters(Shape shape) {

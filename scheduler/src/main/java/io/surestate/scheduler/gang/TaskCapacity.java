@@ -30,7 +30,7 @@ public final class TaskCapacity {
     private TaskCapacity(ClusterCapacity capacity, Shape shape, NodeSet nodes, int perNodeMax) {
         byNode = new int[capacity.size()];
         for (int i = 0; i < nodes.size(); i++) {
-            byNode[nodes.get(i)] = Math.min(perNodeMax, on(capacity.node(nodes.get(i)), shape));
+            byNode[nodes.get(i)] = Math.min(perNodeMax, on(capacity, nodes.get(i), shape));
         }
     }
 
@@ -44,9 +44,14 @@ public final class TaskCapacity {
         }
         long sum = 0;
         for (int i = 0; i < nodes.size() && sum < tasks; i++) {
-            sum += Math.min(perNodeMax, on(capacity.node(nodes.get(i)), group.shape()));
+            sum += Math.min(perNodeMax, on(capacity, nodes.get(i), group.shape()));
         }
         return sum >= tasks;
+    }
+
+    /** Returns the same as {@link #on(NodeRow, Shape)}, and is faster for a full node. */
+    public static int on(ClusterCapacity capacity, int node, Shape shape) {
+        return capacity.lacksDevices(node, shape) ? 0 : on(capacity.node(node), shape);
     }
 
     /** Returns an upper bound on the tasks that fit on the node together. */

@@ -31,7 +31,7 @@ final class Ranking {
         StateScores known = new StateScores(capacity);
         for (int node = 0; node < scores.length; node++) {
             NodeRow row = capacity.node(node);
-            if (row.fitsBesideDevices(shape)) {
+            if (!capacity.lacksDevices(node, shape) && row.fitsBesideDevices(shape)) {
                 int twin = known.twin(node);
                 scores[node] = twin < 0 ? scorer.score(shape, row) : scores[twin];
             } else {
@@ -95,6 +95,7 @@ final class Ranking {
     }
 
     private void rescore(int node) {
-        tournament.set(node, scorer.score(shape, capacity.node(node)));
+        tournament.set(
+                node, capacity.lacksDevices(node, shape) ? Scorer.UNFIT : scorer.score(shape, capacity.node(node)));
     }
 }

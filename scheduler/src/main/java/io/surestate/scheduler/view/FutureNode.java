@@ -9,7 +9,10 @@ import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,12 @@ final class FutureNode {
     private final boolean schedulable;
     private final NodeOffer unchanged;
     private @Nullable Totals free;
+    private final Map<String, Totals> held = new LinkedHashMap<>(2);
+
+    /** These two hold the last offer that {@link #after} has made, since one pass mostly asks what the one before it did. */
+    private List<String> lastEnded = List.of();
+
+    private NodeOffer last;
 
     private record Version(NodeEntry entry, List<Allocation> planned, Set<String> ended, boolean freeFirst) {}
 
@@ -32,12 +41,13 @@ final class FutureNode {
         this.planned = planned;
         this.freeFirst = freeFirst;
         this.schedulable = entry.schedulable();
-        this.unchanged = after(Set.of());
+        this.unchanged = offer(Set.of());
+        this.last = unchanged;
     }
 
-    /** Returns whether this is the node that these arguments describe. One that is off also depends on its pool, so it never is. */
-    boolean isOf(NodeEntry other, List<Allocation> otherPlanned, boolean otherFreeFirst) {
-        return schedulable && entry.equals(other) && freeFirst == otherFreeFirst && planned.equals(otherPlanned);
+    /** Returns this node with allocations that the state does not have yet. */
+    FutureNode with(List<Allocation> added) {
+        return new FutureNode(entry, added, freeFirst);
     }
 
     String name() {
@@ -76,8 +86,21 @@ final class FutureNode {
         return settled ? entry.free() : entry.usableBeside(staying(Set.of()));
     }
 
+    /** Returns what one of its allocations takes. */
+    Totals heldBy(Allocation allocation) {
+        return held.computeIfAbsent(allocation.getId(), id -> Totals.of(allocation.getClaim()));
+    }
+
     /** Returns the offer without the allocations of these ids. */
-    NodeOffer after(Set<String> ended) {
+    NodeOffer after(List<String> ended) {
+        if (!ended.equals(lastEnded)) {
+            lastEnded = ended;
+            last = offer(Set.copyOf(ended));
+        }
+        return last;
+    }
+
+    private NodeOffer offer(Set<String> ended) {
         if (!schedulable) {
             return PlacementViews.dormantOffer(
                     entry, PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_STARTING ? 0 : 1);
@@ -103,7 +126,7 @@ final class FutureNode {
         return staying;
     }
 
-    static boolean stays(Allocation allocation, Set<String> ended) {
+    static boolean stays(Allocation allocation, Collection<String> ended) {
         boolean stopping = allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING;
         return !stopping && !ended.contains(allocation.getId());
     }

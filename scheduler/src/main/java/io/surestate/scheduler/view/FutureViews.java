@@ -19,10 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds views of a cluster after some allocations have ended. Tasks that are being stopped count as ended. Views after
@@ -31,8 +30,18 @@ import java.util.stream.Stream;
 public final class FutureViews {
     private final ClusterState state;
     private final Map<String, List<Allocation>> planned = new LinkedHashMap<>();
-    private final List<FutureNode> nodes = new ArrayList<>();
+    /** Holds the nodes that take work, or will once they are on. */
+    private final FutureNode[] nodes;
+
+    /** Holds the {@link FutureNode#unchanged} offer of each of them. */
+    private final NodeOffer[] unchanged;
+
+    /** Holds the entry of each of them that later views may reuse, and is null for the others. */
+    private final @Nullable NodeEntry[] reusable;
+
+    private final List<Integer> dormantAt = new ArrayList<>();
     private final Map<String, Integer> positions;
+    private final boolean freeFirst;
 
     /**
      * Prepares the views of one state.
@@ -41,17 +50,19 @@ public final class FutureViews {
      * @param freeFirst whether a gang prefers nodes that are already free, or avoids them as far as it can
      */
     public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst) {
-        this(state, planned, freeFirst, Set.of(), Optional.empty());
+        this(state, List.copyOf(state.nodes()), planned, freeFirst, Set.of(), Optional.empty());
     }
 
     /**
      * Prepares views that also have nodes which are not on yet.
      *
+     * @param entries the nodes of the state
      * @param dormant the names of those nodes
      * @param earlier views of any state, whose work on the nodes that are unchanged since then is reused
      */
     public FutureViews(
             ClusterState state,
+            List<NodeEntry> entries,
             List<Allocation> planned,
             boolean freeFirst,
             Set<String> dormant,
@@ -60,27 +71,58 @@ public final class FutureViews {
         planned.forEach(allocation -> this.planned
                 .computeIfAbsent(allocation.getNode(), node -> new ArrayList<>())
                 .add(allocation));
-        List<FutureNode> known = earlier.map(views -> views.nodes).orElse(List.of());
+        this.freeFirst = freeFirst;
+        FutureViews known =
+                earlier.filter(views -> views.freeFirst == freeFirst).orElse(null);
+        int knownCount = known == null ? 0 : known.nodes.length;
+        FutureNode[] found = new FutureNode[entries.size()];
+        NodeOffer[] offers = new NodeOffer[entries.size()];
+        reusable = new NodeEntry[entries.size()];
         ExpectedNodes expected = new ExpectedNodes(state);
-        boolean sameNames = earlier.isPresent();
-        for (NodeEntry entry : state.nodes()) {
-            FutureNode before = nodes.size() < known.size() ? known.get(nodes.size()) : null;
-            List<Allocation> added = planned.isEmpty()
-                    ? List.of()
-                    : this.planned.getOrDefault(entry.node().getName(), List.of());
-            if (before != null && before.isOf(entry, added, freeFirst)) {
-                nodes.add(before);
+        boolean sameNames = known != null;
+        int count = 0;
+        for (NodeEntry entry : entries) {
+            if (known != null && count < knownCount && isSame(known.reusable[count], entry)) {
+                found[count] = known.nodes[count];
+                offers[count] = known.unchanged[count];
+                reusable[count++] = entry;
             } else if (entry.schedulable() || dormant.contains(entry.node().getName())) {
-                nodes.add(new FutureNode(expected.next(entry), added, freeFirst));
-                sameNames &= before != null && before.name().equals(entry.node().getName());
+                found[count] = new FutureNode(expected.next(entry), List.of(), freeFirst);
+                offers[count] = found[count].unchanged();
+                // A node that is off also depends on its pool.
+                if (entry.schedulable()) {
+                    reusable[count] = entry;
+                } else {
+                    dormantAt.add(count);
+                }
+                sameNames &= known != null
+                        && count < knownCount
+                        && known.nodes[count].name().equals(found[count].name());
+                count++;
             }
         }
-        this.positions = sameNames && nodes.size() == known.size() ? earlier.orElseThrow().positions : positions(nodes);
+        nodes = Arrays.copyOf(found, count);
+        unchanged = Arrays.copyOf(offers, count);
+        positions = known != null && sameNames && count == knownCount ? known.positions : positions(nodes);
+        this.planned.forEach((node, added) -> Optional.ofNullable(positions.get(node))
+                .ifPresent(at -> {
+                    nodes[at] = nodes[at].with(added);
+                    unchanged[at] = nodes[at].unchanged();
+                    reusable[at] = null;
+                }));
     }
 
-    private static Map<String, Integer> positions(List<FutureNode> nodes) {
+    /** Entries are immutable, and a look into each would cost more than all the rest. */
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isSame(@Nullable NodeEntry one, NodeEntry other) {
+        return one == other;
+    }
+
+    private static Map<String, Integer> positions(FutureNode[] nodes) {
         Map<String, Integer> positions = new LinkedHashMap<>();
-        nodes.forEach(node -> positions.put(node.name(), positions.size()));
+        for (FutureNode node : nodes) {
+            positions.put(node.name(), positions.size());
+        }
         return positions;
     }
 
@@ -91,52 +133,73 @@ public final class FutureViews {
      * @return one more than there are sets, if all of them do not suffice
      */
     public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends) {
-        List<TaskRoom> rooms = gang.variants().stream()
+        TaskRoom[] rooms = gang.variants().stream()
                 .map(spec -> new TaskRoom(spec, gang.domainsMax()))
-                .toList();
-        Totals[] free = new Totals[nodes.size()];
-        Arrays.fill(free, Totals.NOTHING);
-        ObjIntConsumer<Totals> add = (more, node) -> {
-            rooms.forEach(room -> room.add(nodes.get(node).unchanged().domains(), free[node], more));
-            free[node] = free[node].plus(more);
-        };
-        for (int node = 0; node < free.length; node++) {
-            add.accept(nodes.get(node).free(), node);
+                .toArray(TaskRoom[]::new);
+        Totals[] free = new Totals[nodes.length];
+        for (int at = 0; at < free.length; at++) {
+            free[at] = nodes[at].free();
+            for (TaskRoom room : rooms) {
+                room.add(unchanged[at], Totals.NOTHING, free[at]);
+            }
         }
         for (int count = 0; count < ends.size(); count++) {
-            if (rooms.stream().anyMatch(TaskRoom::suffices)) {
+            if (suffice(rooms)) {
                 return count;
             }
             for (Allocation allocation : ends.get(count).get()) {
-                Optional.ofNullable(positions.get(allocation.getNode()))
-                        .ifPresent(node -> add.accept(Totals.of(allocation.getClaim()), node));
+                Integer at = positions.get(allocation.getNode());
+                if (at != null) {
+                    Totals before = free[at];
+                    free[at] = before.plus(nodes[at].heldBy(allocation));
+                    for (TaskRoom room : rooms) {
+                        room.add(unchanged[at], before, free[at]);
+                    }
+                }
             }
         }
-        return rooms.stream().anyMatch(TaskRoom::suffices) ? ends.size() : ends.size() + 1;
+        return suffice(rooms) ? ends.size() : ends.size() + 1;
+    }
+
+    private static boolean suffice(TaskRoom[] rooms) {
+        for (TaskRoom room : rooms) {
+            if (room.suffices()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the view without these allocations. */
     public PlacementView after(Collection<Allocation> ended) {
-        Map<String, Set<String>> byNode = new LinkedHashMap<>();
-        ended.forEach(allocation -> byNode.computeIfAbsent(allocation.getNode(), node -> new TreeSet<>())
-                .add(allocation.getId()));
-        List<NodeOffer> offers = new ArrayList<>(nodes.size());
-        nodes.forEach(node -> offers.add(ended.isEmpty() ? node.unchanged() : node.later()));
-        byNode.forEach((node, ids) -> Optional.ofNullable(positions.get(node))
-                .ifPresent(at -> offers.set(at, nodes.get(at).after(ids))));
+        NodeOffer[] offers = unchanged.clone();
+        if (!ended.isEmpty()) {
+            dormantAt.forEach(at -> offers[at] = nodes[at].later());
+        }
+        Map<String, List<String>> byNode = new LinkedHashMap<>();
+        for (Allocation allocation : ended) {
+            byNode.computeIfAbsent(allocation.getNode(), node -> new ArrayList<>(2))
+                    .add(allocation.getId());
+        }
+        byNode.forEach((node, ids) -> {
+            Integer at = positions.get(node);
+            if (at != null) {
+                offers[at] = nodes[at].after(ids);
+            }
+        });
         return new PlacementView(
                 state.revision(),
-                offers,
+                Arrays.asList(offers),
                 consumables(byNode),
                 Reserved.NOTHING,
                 PlacementViews.rules(state),
                 DomainViews.after(
                         state,
-                        ended,
+                        state.domains().isEmpty() ? List.of() : ended,
                         planned.values().stream().flatMap(List::stream).toList()));
     }
 
-    private ClusterConsumables consumables(Map<String, Set<String>> ended) {
+    private ClusterConsumables consumables(Map<String, List<String>> ended) {
         if (state.meta().getCountablesCount() == 0) {
             return ClusterConsumables.NONE;
         }
@@ -144,7 +207,7 @@ public final class FutureViews {
         Stream.concat(
                         state.takersOfCluster().stream(),
                         planned.values().stream().flatMap(List::stream))
-                .filter(allocation -> FutureNode.stays(allocation, ended.getOrDefault(allocation.getNode(), Set.of())))
+                .filter(allocation -> FutureNode.stays(allocation, ended.getOrDefault(allocation.getNode(), List.of())))
                 .flatMap(allocation -> allocation.getClaim().getClusterCountablesList().stream())
                 .forEach(consumable -> held.merge(consumable.getName(), consumable.getAmount(), Long::sum));
         return ClusterConsumables.of(state.consumables().offered(Amounts.NOTHING).stream()

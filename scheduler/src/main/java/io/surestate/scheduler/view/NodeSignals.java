@@ -2,7 +2,10 @@ package io.surestate.scheduler.view;
 
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The live telemetry that placement takes into account. */
@@ -15,6 +18,11 @@ public interface NodeSignals {
         }
 
         @Override
+        public Map<String, Set<Rule>> underPressure(List<NodeEntry> nodes) {
+            return Map.of();
+        }
+
+        @Override
         public Telemetry of(String node) {
             return Telemetry.getDefaultInstance();
         }
@@ -22,6 +30,18 @@ public interface NodeSignals {
 
     /** Returns the pressure rules that apply to a node. */
     Set<Rule> pressure(String node);
+
+    /** Returns the {@link #pressure} of at least those of these nodes that have any, by name. */
+    default Map<String, Set<Rule>> underPressure(List<NodeEntry> nodes) {
+        Map<String, Set<Rule>> pressed = new LinkedHashMap<>();
+        for (NodeEntry entry : nodes) {
+            Set<Rule> rules = pressure(entry.node().getName());
+            if (!rules.isEmpty()) {
+                pressed.put(entry.node().getName(), rules);
+            }
+        }
+        return pressed;
+    }
 
     /** Returns the node's telemetry to record with a placement, or the default instance if it is unknown. */
     Telemetry of(String node);

@@ -6,6 +6,7 @@ import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.PlacementView.NodeOffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,10 @@ import java.util.Map;
  */
 final class TaskRoom {
     private final Totals wanted;
-    private final List<Group> groups;
-    private Totals free = Totals.NOTHING;
+    private final Group[] groups;
+    private long freeCpuMilli;
+    private double freeMemoryBytes;
+    private long freeDeviceMilli;
 
     private static final class Group {
         private final Totals task;
@@ -62,19 +65,27 @@ final class TaskRoom {
         wanted = Totals.of(spec);
         groups = spec.getGroupsList().stream()
                 .map(group -> new Group(group, domainsMax == 1 && spec.getGroupsCount() == 1))
-                .toList();
+                .toArray(Group[]::new);
     }
 
-    /** Adds an amount to what a node in these domains had free. */
-    void add(List<Domain> path, Totals before, Totals more) {
-        free = free.plus(more);
-        Totals after = before.plus(more);
+    /** Notes that more is free on a node. */
+    void add(NodeOffer node, Totals before, Totals after) {
+        freeCpuMilli += after.cpuMilli() - before.cpuMilli();
+        freeMemoryBytes += after.memoryBytes() - before.memoryBytes();
+        freeDeviceMilli += after.deviceMilli() - before.deviceMilli();
         for (Group group : groups) {
-            group.add(path, after.times(group.task) - before.times(group.task));
+            if (after.covers(group.task)) {
+                group.add(node.domains(), after.times(group.task) - before.times(group.task));
+            }
         }
     }
 
     boolean suffices() {
-        return free.covers(wanted) && groups.stream().allMatch(group -> group.missing <= 0);
+        for (Group group : groups) {
+            if (group.missing > 0) {
+                return false;
+            }
+        }
+        return new Totals(freeCpuMilli, freeMemoryBytes, freeDeviceMilli).covers(wanted);
     }
 }

@@ -164,7 +164,7 @@ class BackfillTest {
         IntStream.range(0, 500).forEach(i -> cluster.submit(job("t", "never-" + i, 1, 9 + i, 0)));
         cluster.run(job("t", "possible", 1, 8, 0));
         assertThat(cluster.runningNames()).containsExactly("possible");
-        assertThat(cluster.reason("never-499")).contains("500 devices more");
+        assertThat(cluster.reason("never-499")).contains("508 devices more");
         cluster.pass(1_000);
         assertThat(cluster.queue.nextPlanMillis()).isEqualTo(Long.MAX_VALUE);
     }

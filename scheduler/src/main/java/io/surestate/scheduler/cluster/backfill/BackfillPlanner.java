@@ -26,6 +26,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +91,11 @@ public final class BackfillPlanner {
             this.tentative = tentative;
         }
 
-        FutureViews views(ClusterState state, List<Allocation> planned) {
+        FutureViews views(UsageTracker tracker, List<Allocation> planned) {
+            ClusterState state = tracker.state();
             // Without the nodes that pools can start, small jobs would keep a large one from ever fitting.
-            last = Optional.of(new FutureViews(state, planned, tentative, PoolMembers.dormant(state), last));
+            last = Optional.of(
+                    new FutureViews(state, tracker.nodes(), planned, tentative, PoolMembers.dormant(state), last));
             return last.get();
         }
     }
@@ -163,7 +166,7 @@ public final class BackfillPlanner {
      */
     Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
-        FutureViews views = future(tentative).views(tracker.state(), planned);
+        FutureViews views = future(tentative).views(tracker, planned);
         long from = now;
         for (int round = 0; round < WINDOWS_MAX; round++) {
             List<Window> closed = closedTo(job, from);
@@ -204,9 +207,11 @@ public final class BackfillPlanner {
             PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
         PendingGang gang = job.gang(tracker).smallest();
         DefaultScheduler scheduler = future(tentative).scheduler;
-        IntFunction<PlacementView> viewAfter = count -> views.after(ends.subList(0, count).stream()
-                .flatMap(end -> end.get().stream())
-                .toList());
+        IntFunction<PlacementView> viewAfter = count -> {
+            List<Allocation> ended = new ArrayList<>();
+            ends.subList(0, count).forEach(end -> ended.addAll(end.get()));
+            return views.after(ended);
+        };
         IntFunction<Set<String>> nodesAfter = count -> nodes(scheduler, viewAfter.apply(count), gang, scope);
         int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();

@@ -5,7 +5,6 @@ import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
@@ -20,7 +19,6 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.TenantTree;
-import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
@@ -43,7 +41,9 @@ public final class Preemptor {
 
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private final RunningGangs running;
+    private final VictimProbes withAll = new VictimProbes();
+    private final VictimProbes withSome = new VictimProbes();
     private BlockedPreemptions blocked = BlockedPreemptions.NONE;
     private boolean unfinished;
 
@@ -53,6 +53,7 @@ public final class Preemptor {
     public Preemptor(UsageTracker tracker, PendingJobs pending) {
         this.tracker = tracker;
         this.pending = pending;
+        this.running = new RunningGangs(tracker);
     }
 
     public BlockedPreemptions blocked() {
@@ -126,8 +127,9 @@ public final class Preemptor {
         if (candidates.isEmpty()) {
             return Optional.empty();
         }
-        List<Victim> victims = shrinkingFirst(Victim.all(tracker, calendar.now()));
-        FutureViews views = new FutureViews(tracker.state(), List.of(), true);
+        List<Victim> victims = shrinkingFirst(running.cheapestFirst(calendar.now()));
+        withAll.follow(tracker);
+        withSome.follow(tracker);
         for (QueuedJob job : candidates.subList(0, Math.min(SEARCHES_MAX, candidates.size()))) {
             PendingJobs.Entry entry = pending.of(job);
             NodeScope permitted = NodeScope.outside(calendar.closedTo(
@@ -145,7 +147,7 @@ public final class Preemptor {
                         entry.job(),
                         () -> withinMinReady(
                                 entry.job(),
-                                new VictimSearch(tracker, scheduler, views, entry, scope, level),
+                                new VictimSearch(tracker, withAll, withSome, entry, scope, level),
                                 victims));
                 if (gang.isPresent()) {
                     return Optional.of(new PlannedGang(job, gang.get()));
@@ -161,8 +163,8 @@ public final class Preemptor {
     }
 
     /** Elastic gangs shrink before any gang is stopped. */
-    private List<Victim> shrinkingFirst(List<Victim> running) {
-        return running.stream()
+    private List<Victim> shrinkingFirst(List<Victim> gangs) {
+        return gangs.stream()
                 .flatMap(victim -> victim.inParts(tracker).stream())
                 .sorted(Comparator.comparingDouble(Victim::lostWork))
                 .toList();

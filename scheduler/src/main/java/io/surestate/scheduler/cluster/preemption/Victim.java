@@ -2,16 +2,12 @@ package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
-import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobStatus;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,57 +23,15 @@ import java.util.stream.Stream;
  * @param lostWork its size times the time since its last checkpoint or start
  */
 record Victim(Job job, List<Allocation> allocations, Quantities usage, int level, double lostWork) {
-    /** Returns the running gangs of the built-in scheduler that can be stopped now, cheapest first. */
-    static List<Victim> all(UsageTracker tracker, long now) {
-        ClusterState state = tracker.state();
-        Map<String, Integer> levels = levels(tracker);
-        return levels.keySet().stream()
-                .flatMap(uid -> state.job(uid).stream())
-                .filter(entry -> isStoppable(entry.job()))
-                .map(entry -> of(tracker, entry, levels.getOrDefault(entry.job().getUid(), 0), now))
-                .filter(victim -> victim.allocations.stream()
-                        .allMatch(allocation ->
-                                state.node(allocation.getNode()).orElseThrow().ready()))
-                .sorted(Comparator.comparingDouble(Victim::lostWork)
-                        .thenComparingInt(victim -> victim.job.getSpec().getPriority())
-                        .thenComparing(victim -> victim.job.getUid(), Comparator.reverseOrder()))
-                .toList();
-    }
-
     static boolean isStoppable(Job job) {
         return JobFacts.isOwn(job)
                 && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                 && !job.getStatus().getCompleting();
     }
 
-    private static Map<String, Integer> levels(UsageTracker tracker) {
-        Map<String, Integer> levels = new LinkedHashMap<>();
-        TenantUsage older = new TenantUsage(tracker.tree());
-        for (Allocation allocation : tracker.allocations()
-                .sorted(Comparator.comparing(Allocation::getId))
-                .toList()) {
-            Quantities usage = tracker.measure(allocation);
-            if (allocation.hasTask()) {
-                levels.merge(allocation.getTask().getJobUid(), level(older, allocation.getTenant(), usage), Math::min);
-            }
-            older.add(allocation.getTenant(), usage);
-        }
-        return levels;
-    }
-
     /** A task that reserves nothing does not lower the level of its gang. */
     static int level(TenantUsage others, String tenant, Quantities task) {
         return task.isZero() ? others.tree().ancestry(tenant).size() : others.guaranteeLevel(tenant, task);
-    }
-
-    private static Victim of(UsageTracker tracker, JobEntry entry, int level, long now) {
-        List<Allocation> allocations = JobFacts.allocations(tracker.state(), entry);
-        Quantities usage = allocations.stream().map(tracker::measure).reduce(Quantities.ZERO, Quantities::plus);
-        JobStatus status = entry.job().getStatus();
-        long since =
-                Math.max(JobFacts.startedAt(entry.job()), status.getCheckpoint().getCommittedMillis());
-        return new Victim(
-                entry.job(), allocations, usage, level, (double) Math.max(0, now - since) * QuotaMeter.size(usage));
     }
 
     /** Splits the gang into its {@link GangParts}. Those that it can do without lose no work. */

@@ -5,7 +5,6 @@ import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -16,7 +15,6 @@ import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.ConsumableTable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -43,8 +41,8 @@ final class VictimSearch {
     private static final int SPARING_PROBES_MAX = 64;
 
     private final UsageTracker tracker;
-    private final DefaultScheduler scheduler;
-    private final FutureViews views;
+    private final VictimProbes withAll;
+    private final VictimProbes withSome;
     private final PendingJobs.Entry job;
     private final String tenant;
     private final NodeScope scope;
@@ -62,14 +60,14 @@ final class VictimSearch {
 
     VictimSearch(
             UsageTracker tracker,
-            DefaultScheduler scheduler,
-            FutureViews views,
+            VictimProbes withAll,
+            VictimProbes withSome,
             PendingJobs.Entry job,
             NodeScope scope,
             int level) {
         this.tracker = tracker;
-        this.scheduler = scheduler;
-        this.views = views;
+        this.withAll = withAll;
+        this.withSome = withSome;
         this.job = job;
         this.tenant = job.job().getTenant();
         this.level = level;
@@ -98,13 +96,19 @@ final class VictimSearch {
     Optional<GangPlacement> among(List<Victim> running) {
         List<Victim> candidates = running.stream().filter(this::outranks).toList();
         Map<Integer, Optional<Solution>> probes = new LinkedHashMap<>();
-        IntFunction<Optional<Solution>> cheapest =
-                count -> probes.computeIfAbsent(count, same -> probe(candidates.subList(0, count)));
         request = job.gang(tracker).smallest();
-        if (cheapest.apply(candidates.size()).isEmpty()) {
+        if (withSome.fewest(request, candidates) > candidates.size()) {
             return Optional.empty();
         }
-        keepClose(scheduler.lastDomains());
+        Optional<Solution> stoppingAll = probe(withAll, candidates);
+        if (stoppingAll.isEmpty()) {
+            return Optional.empty();
+        }
+        probes.put(candidates.size(), stoppingAll);
+        keepClose(withAll.scheduler().lastDomains());
+        int fewest = withSome.fewest(request, candidates);
+        IntFunction<Optional<Solution>> cheapest = count -> probes.computeIfAbsent(
+                count, same -> count < fewest ? Optional.empty() : probe(candidates.subList(0, count)));
         int needed = Bisection.first(
                         level == 0 ? 1 : 0,
                         candidates.size() + 1,
@@ -143,12 +147,14 @@ final class VictimSearch {
     }
 
     private Optional<Solution> probe(List<Victim> victims) {
+        return probe(withSome, victims);
+    }
+
+    private Optional<Solution> probe(VictimProbes probes, List<Victim> victims) {
         TenantUsage usage = tracker.usage().overlay();
         subtract(victims, usage);
-        scheduler.show(views.after(victims.stream()
-                .flatMap(victim -> victim.allocations().stream())
-                .toList()));
-        return new QuotaPlacer(scheduler, tracker)
+        probes.showWithout(victims);
+        return new QuotaPlacer(probes.scheduler(), tracker)
                 .place(request, job.accounts(), usage, scope)
                 .placement()
                 .filter(placement -> reachesLevel(placement, usage))
@@ -168,7 +174,9 @@ final class VictimSearch {
                         tracker.held(victim.allocations()),
                         -1,
                         left == 0 ? -1 : 0);
-            } else {
+            } else if (tracker.tree().commonDepth(tenant, victim.job().getTenant()) > 0
+                    || tenant.equals(victim.job().getTenant())) {
+                // The usage of unrelated tenants has no part in the job's quotas and guarantees.
                 usage.add(victim.job().getTenant(), victim.usage().times(-1));
             }
         }

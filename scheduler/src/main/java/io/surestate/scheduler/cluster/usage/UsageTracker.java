@@ -23,6 +23,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
 import io.surestate.statemachine.state.query.ReadyReplicas;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -41,6 +43,7 @@ import java.util.stream.Stream;
  */
 public final class UsageTracker {
     private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
+    private final TreeMap<String, Counted> counted = new TreeMap<>();
     private final Set<String> changedTenants = new TreeSet<>();
     private final CompletingJobs completing = new CompletingJobs();
     private final FewestDomains fewestDomains = new FewestDomains();
@@ -62,6 +65,9 @@ public final class UsageTracker {
     private HungPaths hungPaths = new HungPaths(ClusterState.empty());
     private long hungPathsAtInventory = -1;
     private ImexShortage imex = new ImexShortage(ClusterState.empty());
+
+    /** An allocation that counts towards usage, as it was when it began to, with its amounts. */
+    public record Counted(Allocation allocation, Quantities amounts) {}
 
     public UsageTracker(DecayedUsage past) {
         this.past = past;
@@ -196,6 +202,7 @@ public final class UsageTracker {
             usage = new TenantUsage(new TenantTree(next.policy().tenants()));
             capacity = Quantities.ZERO;
             nodes.clear();
+            counted.clear();
         }
         if (recount
                 || !meta.getCountablesList().equals(state.meta().getCountablesList())
@@ -298,7 +305,12 @@ public final class UsageTracker {
         if (!counts(allocation)) {
             return;
         }
-        Quantities amounts = meter.of(allocation.getClaim(), entry.node().getSpec());
+        Counted before = sign < 0 ? counted.remove(allocation.getId()) : null;
+        Quantities amounts =
+                before == null ? meter.of(allocation.getClaim(), entry.node().getSpec()) : before.amounts();
+        if (sign > 0) {
+            counted.put(allocation.getId(), new Counted(allocation, amounts));
+        }
         if (rules.hasAccounts() && allocation.hasTask()) {
             changedTenants.add(charges.count(usage, allocation, amounts, sign, this::accountsOf)
                     .share());
@@ -326,7 +338,16 @@ public final class UsageTracker {
         return inOrder.stream().flatMap(entry -> entry.allocations().stream()).filter(UsageTracker::counts);
     }
 
+    /** Returns the allocations that count towards usage, oldest first. */
+    public Collection<Counted> counted() {
+        return counted.values();
+    }
+
     public Quantities measure(Allocation allocation) {
+        Counted known = counted.get(allocation.getId());
+        if (known != null && known.allocation().getClaim().equals(allocation.getClaim())) {
+            return known.amounts();
+        }
         return meter.of(allocation.getClaim(), spec(allocation.getNode()));
     }
 

@@ -49,7 +49,12 @@ public final class Shares {
 
     /** The position of an id; negative if absent. */
     public int positionOf(int id) {
-        return Arrays.binarySearch(ids, id);
+        // Most sets of cores have no gaps.
+        int guess = ids.length == 0 ? -1 : id - ids[0];
+        if (guess < 0 || id > ids[ids.length - 1]) {
+            return -1;
+        }
+        return guess < ids.length && ids[guess] == id ? guess : Arrays.binarySearch(ids, id);
     }
 
     public long totalMilli() {

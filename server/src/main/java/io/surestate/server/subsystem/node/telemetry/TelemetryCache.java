@@ -14,6 +14,7 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,9 @@ public final class TelemetryCache implements NodeSignals {
     private final ConcurrentSkipListMap<String, ObservedNode> inOrder = new ConcurrentSkipListMap<>();
     /** By node: why it should be left. Only of those that should. */
     private final Map<String, String> severePressure = new ConcurrentHashMap<>();
+    /** Names the nodes whose own telemetry shows any pressure. */
+    private final Set<String> pressed = ConcurrentHashMap.newKeySet();
+
     /** By node; only of those that have any. */
     private final Map<String, List<StageWait>> waits = new ConcurrentHashMap<>();
 
@@ -80,6 +84,11 @@ public final class TelemetryCache implements NodeSignals {
     public void recordTelemetry(String node, Telemetry telemetry, List<LiveUsage> usage) {
         ObservedNode observed = observed(node);
         observed.recordTelemetry(telemetry, usage, monotonicNanos.getAsLong());
+        if (observed.pressure().isEmpty()) {
+            pressed.remove(node);
+        } else {
+            pressed.add(node);
+        }
         observed.severePressure()
                 .ifPresentOrElse(why -> severePressure.put(node, why), () -> severePressure.remove(node));
     }
@@ -145,6 +154,7 @@ public final class TelemetryCache implements NodeSignals {
         byNode.clear();
         inOrder.clear();
         severePressure.clear();
+        pressed.clear();
         waits.clear();
         quiet.forget();
         probes.forget();
@@ -153,6 +163,7 @@ public final class TelemetryCache implements NodeSignals {
     public void forget(String node) {
         byNode.remove(node);
         inOrder.remove(node);
+        pressed.remove(node);
         severePressure.remove(node);
         quiet.forget(node);
         probes.forget(node);
@@ -189,6 +200,13 @@ public final class TelemetryCache implements NodeSignals {
         return uplinks.isBusy(node)
                 ? Stream.concat(own.stream(), Stream.of(Rule.UPLINK)).collect(Collectors.toUnmodifiableSet())
                 : own;
+    }
+
+    @Override
+    public Map<String, Set<Rule>> underPressure(List<NodeEntry> nodes) {
+        Map<String, Set<Rule>> rules = new HashMap<>();
+        Stream.concat(pressed.stream(), uplinks.busyNodes().stream()).forEach(node -> rules.put(node, pressure(node)));
+        return rules;
     }
 
     /** Looks which domains of the fabric are busy, not more than once a second. Only the scheduler's thread calls this. */

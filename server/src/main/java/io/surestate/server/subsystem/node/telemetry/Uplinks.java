@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Estimates which innermost topology domains have a saturated uplink, from the NIC use of their nodes, with hysteresis.
- * Only the scheduler's thread calls it, except {@link #isBusy}.
+ * Only the scheduler's thread calls it, except {@link #isBusy} and {@link #busyNodes}.
  */
 final class Uplinks {
     private static final int FROM_MILLI = 600;
@@ -26,6 +26,10 @@ final class Uplinks {
 
     boolean isBusy(String node) {
         return nodes.contains(node);
+    }
+
+    Set<String> busyNodes() {
+        return nodes;
     }
 
     /** @param network use of a node's busiest NIC, in thousandths */
