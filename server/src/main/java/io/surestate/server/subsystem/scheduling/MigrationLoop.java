@@ -79,9 +79,6 @@ public final class MigrationLoop implements Controller {
     /** Cursor of the next pass; empty = the oldest gang. */
     private String cursor = "";
 
-    /** A gang to try, with what it must leave to others. */
-    private record Trial(MigrationCandidate gang, PlacementView.Reserved reserved) {}
-
     /** The gang moves in this way, or else stays for this reason. */
     private record Finding(MigrationCandidate gang, Optional<GangPlacement> move, String hindrance) {
         static Finding moves(MigrationCandidate gang, GangPlacement.Builder move) {
@@ -149,20 +146,16 @@ public final class MigrationLoop implements Controller {
                 .toList();
         Set<String> uids = candidate.stream().map(MigrationCandidate::jobUid).collect(Collectors.toSet());
         reasons.keySet().removeIf(uid -> !uids.contains(uid));
-        List<Trial> trials = candidate.stream()
+        List<MigrationCandidate> gangs = candidate.stream()
                 .filter(gang -> gang.jobUid().compareTo(cursor) > 0)
                 .limit(TRIED_MAX)
-                .map(gang -> new Trial(
-                        gang,
-                        scheduling.reservedAgainst(
-                                view.state().job(gang.jobUid()).orElseThrow().job())))
                 .toList();
-        if (trials.isEmpty()) {
+        if (gangs.isEmpty()) {
             searched(view, List.of());
         } else {
             // The cursor advances even if the search throws, so that one gang cannot hold up the others.
-            cursor = trials.get(0).gang().jobUid();
-            planner.plan(() -> search(view, trials), findings -> searched(view, findings));
+            cursor = gangs.get(0).jobUid();
+            planner.plan(() -> search(view, gangs), findings -> searched(view, findings));
         }
     }
 
@@ -182,10 +175,10 @@ public final class MigrationLoop implements Controller {
     }
 
     /** Tries the gangs in order, up to the first that can move. */
-    private List<Finding> search(StateView view, List<Trial> trials) {
+    private List<Finding> search(StateView view, List<MigrationCandidate> gangs) {
         List<Finding> findings = new ArrayList<>();
-        for (Trial trial : trials) {
-            Finding finding = move(view, trial);
+        for (MigrationCandidate gang : gangs) {
+            Finding finding = move(view, gang);
             findings.add(finding);
             if (finding.move().isPresent()) {
                 break;
@@ -194,8 +187,7 @@ public final class MigrationLoop implements Controller {
         return findings;
     }
 
-    private Finding move(StateView view, Trial trial) {
-        MigrationCandidate gang = trial.gang();
+    private Finding move(StateView view, MigrationCandidate gang) {
         JobEntry entry = view.state().job(gang.jobUid()).orElseThrow();
         Optional<String> hindrance = ofService(view.state(), entry.job(), gang).or(() -> hindrance(view, entry));
         if (hindrance.isPresent()) {
@@ -210,7 +202,7 @@ public final class MigrationLoop implements Controller {
         // A gang that only shrinks off a hot node could be placed there again.
         return !gang.underPressure() && hasEnough(view, entry, gang)
                 ? Finding.moves(gang, move)
-                : elsewhere(view, entry, trial, move);
+                : elsewhere(view, entry, gang, move);
     }
 
     /** A service replaces the replicas on a drained node itself. */
@@ -272,8 +264,7 @@ public final class MigrationLoop implements Controller {
         return !losesFirstTask && !BrokenSlices.leaveTooFew(after);
     }
 
-    private Finding elsewhere(StateView view, JobEntry entry, Trial trial, GangPlacement.Builder move) {
-        MigrationCandidate gang = trial.gang();
+    private Finding elsewhere(StateView view, JobEntry entry, MigrationCandidate gang, GangPlacement.Builder move) {
         Job job = entry.job();
         List<JobSpec> variants = view.state().accelerators().alternatives(JobFacts.toPlace(job));
         PendingGang pending = new PendingGang(
@@ -286,7 +277,8 @@ public final class MigrationLoop implements Controller {
                 AvoidedNodes.of(job, Set.of())
                         .withOversized(JobGrant.of(view.state(), job).oversized())
                         .withHung(new HungPaths(view.state()).filterFor(job)));
-        PlacementView placementView = PlacementViews.without(view.state(), telemetry, trial.reserved(), entry);
+        PlacementView placementView =
+                PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
         Schedule schedule = scheduler.place(
                 gang.underPressure() ? withoutPressured(placementView) : placementView, List.of(pending));
         if (schedule.plan().getGangsCount() == 0) {
