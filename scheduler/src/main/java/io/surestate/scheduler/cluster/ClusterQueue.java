@@ -194,6 +194,15 @@ public final class ClusterQueue {
         return queue;
     }
 
+    /** Gives a queue from {@link #continuing} the state, past usage and reservations of another snapshot. The caller updates its jobs. */
+    public void resume(QueueSnapshot snapshot) {
+        follow(snapshot.state(), snapshot.clusterMillis());
+        tracker.resume(snapshot.past().copy());
+        tracker.setPreallocated(snapshot.preallocated());
+        starts.adopt(snapshot.head());
+        starts.recheckAll();
+    }
+
     /** Returns a queue without state or jobs that knows what this one has learned, and leaves these jobs alone. */
     ClusterQueue emptied(SetAsideJobs setAside) {
         return new ClusterQueue(options, history, tracker.idlePast(timestamp()), recurringJobs(), setAside);

@@ -9,10 +9,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.DomainAccount;
@@ -35,70 +33,46 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Counts the nodes that each constraint of a job excludes on its own. One instance serves all jobs of a state. Not thread-safe. */
+/** Counts the nodes that each constraint of a job excludes on its own. One instance can serve many jobs and states. Not thread-safe. */
 final class ConstraintEffects {
 
     static final String QUARANTINE = "quarantine";
     private static final int LISTED_MAX = 4;
 
-    private final ClusterState state;
-    private final PlacementView view;
-    private final List<NodeRow> free;
-    private final List<NodeRow> empty;
-    private final Probe now;
-    private final Probe whenEmpty;
-    private final Supplier<Probe> usable;
+    private final NodeProbe now;
+    private final NodeProbe whenEmpty;
+    private final NodeProbe usable;
     private final List<ConstraintEffect> effects = new ArrayList<>();
-
-    /** Tries placements on one view, which it shows to its scheduler only once. */
-    private static final class Probe {
-        private final Supplier<DefaultScheduler> scheduler;
-
-        Probe(PlacementView view) {
-            scheduler = new Lazy<>(() -> {
-                DefaultScheduler probing = DefaultScheduler.probing();
-                probing.show(view);
-                return probing;
-            });
-        }
-
-        boolean fits(PendingGang gang, NodeScope scope) {
-            boolean fits = scheduler.get().take(gang, scope).isPresent();
-            if (fits) {
-                scheduler.get().undo();
-            }
-            return fits;
-        }
-    }
+    private ClusterState state;
 
     ConstraintEffects(ClusterState state) {
         this.state = state;
-        this.view = PlacementViews.of(state, NodeSignals.NONE, Reserved.NOTHING);
-        this.free = rows(view);
-        PlacementView emptyView = PlacementViews.empty(state);
-        this.empty = rows(emptyView);
-        this.now = new Probe(view);
-        this.whenEmpty = new Probe(emptyView);
-        this.usable = new Lazy<>(() -> new Probe(PlacementViews.usable(state)));
+        this.now = new NodeProbe(state, present -> PlacementViews.of(present, NodeSignals.NONE, Reserved.NOTHING));
+        this.whenEmpty = new NodeProbe(state, PlacementViews::empty);
+        this.usable = new NodeProbe(state, PlacementViews::usable);
     }
 
-    private static List<NodeRow> rows(PlacementView view) {
-        return view.nodes().stream().map(offer -> offer.row().get()).toList();
+    void follow(ClusterState next) {
+        state = next;
+        List.of(now, whenEmpty, usable).forEach(probe -> probe.follow(next));
     }
 
     /** Returns the number of registered nodes. */
     int nodes() {
-        return empty.size();
+        return whenEmpty.rows().size();
     }
 
     /** @param filters the filters that apply to the whole job */
     List<ConstraintEffect> of(Job job, List<NodeFilter> filters) {
         effects.clear();
-        if (free.size() < empty.size()) {
-            add("nodeState", "", "ready and not cordoned", empty.size() - free.size());
+        if (now.rows().size() < whenEmpty.rows().size()) {
+            add(
+                    "nodeState",
+                    "",
+                    "ready and not cordoned",
+                    whenEmpty.rows().size() - now.rows().size());
         }
         if (needsQuarantined(job)) {
             add(
@@ -112,7 +86,7 @@ final class ConstraintEffects {
                 .flatMap(spec -> spec.getGroupsList().stream())
                 .limit(LISTED_MAX)
                 .forEach(this::addGroup);
-        filters.forEach(filter -> add(filter, "", free));
+        filters.forEach(filter -> add(filter, "", now.rows()));
         return List.copyOf(effects);
     }
 
@@ -127,7 +101,7 @@ final class ConstraintEffects {
 
     /** Returns whether the job would fit if the hardware that is in service were empty. */
     boolean fitsUsableHardware(Job job) {
-        return usable.get().fits(gang(job), NodeScope.ALL);
+        return usable.fits(gang(job), NodeScope.ALL);
     }
 
     /** Returns whether a job that does not fit now would fit without its slices and required domains. */
@@ -157,16 +131,14 @@ final class ConstraintEffects {
 
     /** Returns the budget or fabric pool that would not suffice even in the empty cluster. */
     Optional<DomainAccount.Shortage> lastingShortage(Job job) {
-        return state.domains().isEmpty() ? Optional.empty() : shortage(job, usable.get());
+        return state.domains().isEmpty() ? Optional.empty() : shortage(job, usable);
     }
 
-    private Optional<DomainAccount.Shortage> shortage(Job job, Probe nodes) {
+    private Optional<DomainAccount.Shortage> shortage(Job job, NodeProbe nodes) {
         if (state.domains().isEmpty() || nodes.fits(gang(job), NodeScope.ALL)) {
             return Optional.empty();
         }
-        return nodes.scheduler
-                .get()
-                .shortage(gang(job), NodeScope.ALL)
+        return nodes.shortage(gang(job))
                 .filter(found -> state.domains().get(found.label()).isPresent());
     }
 
@@ -181,7 +153,7 @@ final class ConstraintEffects {
     private void addGroup(TaskGroup group) {
         Resources request = group.getResources();
         List<TaskFilter> filters = NodeFilters.of(group);
-        filters.stream().filter(TaskFilter::isStatic).forEach(filter -> add(filter, group.getName(), empty));
+        filters.stream().filter(TaskFilter::isStatic).forEach(filter -> add(filter, group.getName(), whenEmpty.rows()));
         if (request.getDevicesCount() > 0) {
             String devices = request.getDevicesList().stream()
                     .limit(LISTED_MAX)
@@ -189,8 +161,8 @@ final class ConstraintEffects {
                     .collect(Collectors.joining(" and "));
             Consumer<TaskGroup.Builder> only =
                     task -> task.getResourcesBuilder().addAllDevices(request.getDevicesList());
-            add(group, "deviceModel", devices + " installed", empty, only);
-            add(group, "devices", devices + " free", free, only);
+            add(group, "deviceModel", devices + " installed", whenEmpty.rows(), only);
+            add(group, "devices", devices + " free", now.rows(), only);
         }
         addFree(
                 group,
@@ -215,22 +187,24 @@ final class ConstraintEffects {
         for (Countable consumable :
                 request.getCountablesList().stream().limit(LISTED_MAX).toList()) {
             long all = ClusterConsumables.times(consumable.getAmount(), GroupSize.min(group));
-            if (view.consumables().has(consumable.getName())) {
+            if (now.view().consumables().has(consumable.getName())) {
                 add(
                         "consumables",
                         group.getName(),
                         all + " " + consumable.getName() + " free in the cluster",
-                        all > view.consumables().free(consumable.getName()) ? nodes() : 0);
+                        all > now.view().consumables().free(consumable.getName()) ? nodes() : 0);
             } else {
                 add(
                         group,
                         "consumables",
                         consumable.getAmount() + " " + consumable.getName() + " free",
-                        free,
+                        now.rows(),
                         only -> only.getResourcesBuilder().addCountables(consumable));
             }
         }
-        filters.stream().filter(filter -> !filter.isStatic()).forEach(filter -> add(filter, group.getName(), free));
+        filters.stream()
+                .filter(filter -> !filter.isStatic())
+                .forEach(filter -> add(filter, group.getName(), now.rows()));
     }
 
     private void add(NodeFilter filter, String group, List<NodeRow> rows) {
@@ -248,7 +222,7 @@ final class ConstraintEffects {
                     group,
                     constraint,
                     format.apply(amount) + " free",
-                    free,
+                    now.rows(),
                     only -> set.accept(only.getResourcesBuilder(), amount));
         }
     }
@@ -257,7 +231,7 @@ final class ConstraintEffects {
             TaskGroup group, String constraint, String detail, List<NodeRow> rows, Consumer<TaskGroup.Builder> only) {
         TaskGroup.Builder task = TaskGroup.newBuilder();
         only.accept(task);
-        Shape shape = Shape.of(task.getResources(), List.of(), view.consumables());
+        Shape shape = Shape.of(task.getResources(), List.of(), now.view().consumables());
         add(constraint, group.getName(), detail, (int)
                 rows.stream().filter(row -> TaskCapacity.on(row, shape) == 0).count());
     }

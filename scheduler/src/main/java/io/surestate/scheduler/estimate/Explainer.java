@@ -49,7 +49,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,7 +61,7 @@ public final class Explainer {
     private final QueueSnapshot snapshot;
     private final ClusterState present;
     private final Job job;
-    private final Supplier<ConstraintEffects> constraints;
+    private final ExplainerCache cache;
     private final Function<Set<String>, ExpectedStarts> simulation;
     private final JobExplanation.Builder explanation = JobExplanation.newBuilder();
 
@@ -75,12 +74,12 @@ public final class Explainer {
             QueueSnapshot snapshot,
             ClusterState present,
             Job job,
-            Supplier<ConstraintEffects> constraints,
+            ExplainerCache cache,
             Function<Set<String>, ExpectedStarts> simulation) {
         this.snapshot = snapshot;
         this.present = present;
         this.job = job;
-        this.constraints = constraints;
+        this.cache = cache;
         this.simulation = simulation;
     }
 
@@ -90,7 +89,7 @@ public final class Explainer {
                         snapshot,
                         snapshot.state(),
                         job,
-                        () -> new ConstraintEffects(snapshot.state()),
+                        new ExplainerCache(),
                         uids -> StartEstimates.until(snapshot, uids))
                 .explain();
     }
@@ -157,7 +156,7 @@ public final class Explainer {
         if (job.getSpec().getHeld()
                 && !backsOff
                 && !JobGates.isGated(free.build())
-                && new StartTrials(snapshot).probeStart(free.build())) {
+                && cache.trials(snapshot).probeStart(free.build())) {
             explanation.setSuggestion("release it: ssctl job release " + job.getName());
         }
         List<OptionalLong> times = new ArrayList<>(ends(dependencies));
@@ -216,8 +215,8 @@ public final class Explainer {
     }
 
     private void queued() {
-        StartTrials trials = new StartTrials(snapshot);
-        ConstraintEffects effects = constraints.get();
+        StartTrials trials = cache.trials(snapshot);
+        ConstraintEffects effects = cache.effects(snapshot.state());
         boolean starts = trials.probeStart(job);
         Optional<BackfillReservation> head = trials.queue()
                 .head()

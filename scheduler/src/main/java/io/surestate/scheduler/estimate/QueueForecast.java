@@ -34,21 +34,31 @@ public final class QueueForecast {
     private final Supplier<ExpectedStarts> extrapolated;
     private volatile Optional<ExpectedStarts> simulated = Optional.empty();
 
-    /** These take time in proportion to the nodes to build. Only a thread that holds this object's lock uses them. */
-    private final Supplier<ConstraintEffects> effects;
+    /** Successive forecasts share this. Its lock also guards {@link #front}. */
+    private final ExplainerCache cache;
 
+    /** Holds the first jobs, among which new ones are sorted in. */
     private final Supplier<ClusterQueue> front;
 
     /** @param snapshot comes from {@link #snapshot(ClusterQueue)} */
     public QueueForecast(QueueSnapshot snapshot) {
+        this(snapshot, new ExplainerCache());
+    }
+
+    private QueueForecast(QueueSnapshot snapshot, ExplainerCache cache) {
+        this.cache = cache;
         this.snapshot = snapshot;
         this.byUid = new Lazy<>(() -> snapshot.selected().stream()
                 .collect(Collectors.toMap(position -> position.job().getUid(), position -> position)));
         this.byTenant = new Lazy<>(() -> snapshot.selected().stream()
                 .collect(Collectors.groupingBy(position -> position.job().getTenant())));
         this.extrapolated = new Lazy<>(() -> ExpectedStarts.extrapolated(snapshot));
-        this.effects = new Lazy<>(() -> new ConstraintEffects(snapshot.state()));
         this.front = new Lazy<>(() -> StartEstimates.withFirstJobs(snapshot));
+    }
+
+    /** Returns the forecast for a later snapshot, whose explanations need to look only at the nodes that have changed. */
+    public QueueForecast next(QueueSnapshot later) {
+        return new QueueForecast(later, cache);
     }
 
     /** Takes the snapshot that a forecast needs, which lists every queued job. */
@@ -84,7 +94,11 @@ public final class QueueForecast {
      *
      * @param present a state that is no older than the forecast, with this version of the job
      */
-    public synchronized JobExplanation explain(ClusterState present, Job job) {
+    public JobExplanation explain(ClusterState present, Job job) {
+        return withCache(() -> explainLocked(present, job));
+    }
+
+    private JobExplanation explainLocked(ClusterState present, Job job) {
         boolean known = snapshot.state()
                 .job(job.getUid())
                 .map(JobEntry::job)
@@ -96,7 +110,7 @@ public final class QueueForecast {
                         : snapshot.withState(snapshot.state().apply(new Change.JobPut(job)));
         Optional<Position> position = Optional.ofNullable(byUid.get().get(job.getUid()))
                 .or(() -> isQueued(present, job) ? Optional.of(positionOfNew(job)) : Optional.empty());
-        return new Explainer(own.withSelected(position.stream().toList()), present, job, effects, uids -> starts())
+        return new Explainer(own.withSelected(position.stream().toList()), present, job, cache, uids -> starts())
                 .explain();
     }
 
@@ -107,8 +121,8 @@ public final class QueueForecast {
     }
 
     /** Returns the snapshot in which only a job that has not been submitted is selected, at the position that it would get. */
-    public synchronized QueueSnapshot with(Job draft) {
-        return snapshot.withSelected(List.of(positionOfNew(draft)));
+    public QueueSnapshot with(Job draft) {
+        return snapshot.withSelected(List.of(withCache(() -> positionOfNew(draft))));
     }
 
     /**
@@ -118,14 +132,26 @@ public final class QueueForecast {
      * @param simulates whether to simulate the queue again with this job; otherwise its start is extrapolated
      * @throws io.surestate.scheduler.virtual.ClusterRefusal if the cluster would not take the job
      */
-    public synchronized JobExplanation explainDraft(QueueSnapshot withDraft, Job draft, boolean simulates) {
+    public JobExplanation explainDraft(QueueSnapshot withDraft, Job draft, boolean simulates) {
         VirtualCluster cluster = VirtualCluster.of(snapshot.state());
         cluster.advance(snapshot.clusterMillis());
         Job submitted = cluster.submit(draft);
         QueueSnapshot own = withDraft.withState(cluster.state());
         Function<Set<String>, ExpectedStarts> starts =
                 simulates ? uids -> StartEstimates.until(own, uids) : uids -> starts();
-        return new Explainer(own, own.state(), submitted, effects, starts).explain();
+        return withCache(new Explainer(own, own.state(), submitted, cache, starts)::explain);
+    }
+
+    /** Work that throws may leave the cache half changed, so the next then starts anew. */
+    private <R> R withCache(Supplier<R> work) {
+        synchronized (cache) {
+            try {
+                return work.get();
+            } catch (RuntimeException | Error defect) {
+                cache.clear();
+                throw defect;
+            }
+        }
     }
 
     /** Sorts a job in among the first ones. If it belongs further back, it follows all jobs of its priority. */
@@ -152,7 +178,7 @@ public final class QueueForecast {
         return new Position(
                 job,
                 position,
-                effects.get().fitsEmptyCluster(job) ? workAhead : Double.POSITIVE_INFINITY,
+                cache.effects(snapshot.state()).fitsEmptyCluster(job) ? workAhead : Double.POSITIVE_INFINITY,
                 own.excluded());
     }
 }

@@ -1,7 +1,9 @@
 package io.surestate.scheduler.estimate;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
@@ -9,6 +11,9 @@ import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -18,20 +23,68 @@ public final class StartTrials {
     /** Only this many of the other jobs are queued, since one of the first holds the backfill reservation. */
     private static final int OTHERS_MAX = 16;
 
-    private final QueueSnapshot snapshot;
     private final ClusterQueue queue;
+    private final Map<String, Job> queued = new LinkedHashMap<>();
+    private QueueSnapshot snapshot;
+    private Map<String, Job> running;
 
     public StartTrials(QueueSnapshot snapshot) {
         this.snapshot = snapshot;
         this.queue = ClusterQueue.continuing(snapshot);
+        this.running = runningIn(snapshot);
+        queueOthers();
+    }
+
+    /** Returns trials that are like new ones on that snapshot. They are these if possible, since only the changed nodes then cost time. */
+    StartTrials restartedOn(QueueSnapshot next) {
+        if (!next.history().equals(snapshot.history())) {
+            return new StartTrials(next);
+        }
+        queued.values().forEach(this::forget);
+        queued.clear();
+        snapshot = next;
+        queue.resume(next);
+        Map<String, Job> before = running;
+        running = runningIn(next);
+        running.forEach((uid, job) -> {
+            if (!job.equals(before.remove(uid))) {
+                queue.update(job);
+            }
+        });
+        before.values().forEach(this::forget);
+        queueOthers();
+        return this;
+    }
+
+    private static Map<String, Job> runningIn(QueueSnapshot snapshot) {
+        Map<String, Job> running = new LinkedHashMap<>();
+        snapshot.state().jobs().stream()
+                .map(JobEntry::job)
+                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
+                .forEach(job -> running.put(job.getUid(), job));
+        return running;
+    }
+
+    /** A job without a status neither waits nor runs. */
+    private void forget(Job job) {
+        queue.update(job.toBuilder().clearStatus().build());
+    }
+
+    private void queueOthers() {
         Stream.concat(
                         snapshot.first().stream().limit(OTHERS_MAX).map(QueueSnapshot.Position::job),
                         snapshot.head().map(BackfillReservation::job).stream())
                 .flatMap(job -> snapshot.state().job(job.getUid()).stream())
-                .forEach(entry -> queue.update(entry.job()));
+                .map(JobEntry::job)
+                .filter(JobGates::isSchedulable)
+                .forEach(job -> {
+                    queued.put(job.getUid(), job);
+                    queue.update(job);
+                });
     }
 
     boolean probeStart(Job job) {
+        queued.put(job.getUid(), job);
         return queue.probeStart(job);
     }
 

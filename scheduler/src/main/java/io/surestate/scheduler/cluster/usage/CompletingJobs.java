@@ -22,6 +22,10 @@ public final class CompletingJobs {
         }
     }
 
+    void clear() {
+        deadlines.clear();
+    }
+
     /** Returns the jobs that are completing now, each with the time by which its other tasks are expected to end. */
     public Map<String, Long> deadlinesAfter(long now) {
         Map<String, Long> open = new LinkedHashMap<>(deadlines);

@@ -115,6 +115,12 @@ public final class UsageTracker {
         return idle;
     }
 
+    /** Replaces what it has concluded from the order of the states that it was shown, since it has missed some. */
+    public void resume(DecayedUsage other) {
+        completing.clear();
+        past = other;
+    }
+
     public List<PreallocatedNodes> preallocated() {
         return preallocated;
     }

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Builds the answer to one {@code GetQueue} from a shared forecast. Single use. */
 final class QueueListing {
-    /** Jobs whose texts are not written within this time get none. Later readers continue from there. */
-    private static final long TEXTS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    /** Reasons need searches. Jobs that are reached after this much processor time get none. Later readers continue from there. */
+    private static final long REASONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final SchedulingLoop scheduling;
     private final ForecastThreads clock;
@@ -101,7 +101,7 @@ final class QueueListing {
                 .setPredictedRunMillis(snapshot.predict(job).orElse(0))
                 .setExpectedStartMillis(start.time())
                 .setStartBasis(start.basis())
-                .setWaitReason(scheduling.waitReason(job).orElse(WaitReasons.NONE))
+                .setWaitReason(hasTime() ? scheduling.waitReason(job).orElse(WaitReasons.NONE) : WaitReasons.NONE)
                 .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)))
                 .build();
         QueueEntry completed = NodeWaitEstimates.addTo(entry, scheduling.nodeWait(job.getUid()));
@@ -109,6 +109,10 @@ final class QueueListing {
     }
 
     private Optional<String> writeReason(String uid) {
-        return clock.cpuNanos() - beganCpuNanos < TEXTS_NANOS_MAX ? scheduling.queuedReason(uid) : Optional.empty();
+        return hasTime() ? scheduling.queuedReason(uid) : Optional.empty();
+    }
+
+    private boolean hasTime() {
+        return clock.cpuNanos() - beganCpuNanos < REASONS_NANOS_MAX;
     }
 }

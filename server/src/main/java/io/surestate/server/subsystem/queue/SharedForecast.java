@@ -167,7 +167,7 @@ final class SharedForecast {
         long began = threads.nanos();
         long beganCpu = threads.cpuNanos();
         try {
-            QueueForecast forecast = new QueueForecast(snapshot.get());
+            QueueForecast forecast = forecastOf(snapshot.get());
             synchronized (this) {
                 unfinished = Optional.of(new Made(
                         new CachedForecast(forecast),
@@ -184,6 +184,11 @@ final class SharedForecast {
         } finally {
             finish(began, threads.cpuNanos() - beganCpu + SCHEDULER_TIME_WEIGHT * snapshots.takeSchedulerNanos());
         }
+    }
+
+    private synchronized QueueForecast forecastOf(QueueSnapshot snapshot) {
+        return finished.map(last -> last.forecast().forecast().next(snapshot))
+                .orElseGet(() -> new QueueForecast(snapshot));
     }
 
     private void finish(long beganNanos, long costNanos) {

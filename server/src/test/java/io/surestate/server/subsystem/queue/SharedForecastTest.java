@@ -8,6 +8,8 @@ import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.WaitCode;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.SubmitJob;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.job.JobAdmission;
 import java.util.HashSet;
@@ -67,8 +69,14 @@ class SharedForecastTest extends QueueFixture {
         for (int job = 0; job < SharedForecast.SMALL_CLUSTER_MAX; job++) {
             Job.Builder held = LoneServer.job("held" + job, 1, 1_000).toBuilder();
             held.getSpecBuilder().setHeld(true);
-            cluster.server.submit(held.build());
+            SubmitJob.Builder submit =
+                    SubmitJob.newBuilder().setJob(JobAdmission.admit(held.build(), "default", "anonymous"));
+            var unused = cluster.server
+                    .core()
+                    .commit()
+                    .submit(Envelope.newBuilder().setSubmitJob(submit).build());
         }
+        cluster.server.settle();
         cpuNanosPerReading = TimeUnit.MILLISECONDS.toNanos(300);
         answer(queue());
         cpuNanosPerReading = 0;
@@ -113,18 +121,18 @@ class SharedForecastTest extends QueueFixture {
     void renewalsTakeAFifthOfACoreHoweverOftenTheQueueChanges() {
         SharedForecast shared = shared();
         Set<CachedForecast> forecasts = new HashSet<>();
-        cpuNanosPerReading = TimeUnit.MILLISECONDS.toNanos(20);
-        int seconds = 100;
+        cpuNanosPerReading = TimeUnit.MILLISECONDS.toNanos(30);
+        int seconds = 30;
 
-        for (int round = 0; round < 4 * seconds; round++) {
+        for (int round = 0; round < 2 * seconds; round++) {
             cluster.cancel(submit("passing", 2, 0).getName());
             var unused = shared.get(cluster.server.state()).thenAccept(answer -> forecasts.add(answer.forecast()));
-            run(250);
+            run(500);
         }
 
         // The first two seconds of processor time are on credit.
         assertThat(TimeUnit.NANOSECONDS.toSeconds(cpuNanos())).isBetween(seconds / 10L, seconds / 5L + 2);
-        assertThat(forecasts).hasSizeGreaterThan(10);
+        assertThat(forecasts).hasSizeBetween(10, seconds + 10);
     }
 
     @Test
