@@ -20,6 +20,7 @@ import io.surestate.bench.recovery.RestartTime;
 import io.surestate.bench.replay.ClusterPooling;
 import io.surestate.bench.replay.PowerThroughput;
 import io.surestate.bench.replay.RegionWait;
+import io.surestate.bench.replay.StartAccuracy;
 import io.surestate.bench.scale.IdleCost;
 import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
@@ -67,6 +68,7 @@ import picocli.CommandLine.Spec;
             ScaleLoad.class,
             ServerStartTime.class,
             ServiceReplay.class,
+            StartAccuracy.class,
             SizeCost.class,
             StartLatency.class,
             SupernodeBench.class,

@@ -108,6 +108,21 @@ class BenchmarksTest {
         assertThat(out.toString()).contains("100.00 % of the GPUs with shares", "25.00 % with whole GPUs");
     }
 
+    @Test
+    void aJobThatEndsAtAQuarterOfItsLimitLetsTheNextStartEarlierThanExpected(@TempDir Path directory)
+            throws IOException {
+        Path log = Files.writeString(directory.resolve("two.swf"), """
+                ; MaxProcs: 4
+                1 0 0 3600 4 -1 -1 4 14400 -1 1 1 1 -1 1 -1 -1 -1
+                2 0 0 60 4 -1 -1 4 14400 -1 1 2 1 -1 1 -1 -1 -1
+                """);
+
+        assertThat(run("StartAccuracy", log.toString())).isZero();
+
+        assertThat(out.toString())
+                .contains("1 of 2 jobs waited; median wait 60 min; error: median 180 min", "factor of two 0 %");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'', NAME: missing (expected: ",

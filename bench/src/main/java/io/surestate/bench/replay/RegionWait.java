@@ -1,17 +1,15 @@
 package io.surestate.bench.replay;
 
-import io.surestate.api.Names;
 import io.surestate.api.v1.EstimateJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
-import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Region;
 import io.surestate.bench.harness.BenchmarkFailed;
+import io.surestate.bench.replay.LogWindow.Arrival;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.region.RegionScores;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.sim.batch.JobLog;
 import io.surestate.sim.batch.SwfLogs;
 import io.surestate.sim.batch.Workload;
 import io.surestate.sim.driver.ReplayDriver;
@@ -41,8 +39,6 @@ import picocli.CommandLine.Parameters;
         name = "RegionWait",
         description = "Mean wait of job logs as regions that share their jobs, beside the same logs kept apart.")
 public final class RegionWait implements Callable<Integer> {
-    private static final long DAY_SECONDS = 86_400;
-
     @Parameters(arity = "2..*", paramLabel = "SWF", description = "One log for each region.")
     private List<Path> files = List.of();
 
@@ -51,8 +47,6 @@ public final class RegionWait implements Callable<Integer> {
             paramLabel = "N",
             description = "Days to replay, from the middle of each log. Default: 30.")
     private int days = 30;
-
-    private record Arrival(long millis, int origin, Job job, long runMillis) {}
 
     private record End(long millis, Site site, String uid) {}
 
@@ -63,10 +57,7 @@ public final class RegionWait implements Callable<Integer> {
 
         Site(int processors) {
             this.processors = processors;
-            NodeSpec.Builder node = NodeSpec.newBuilder().setMemoryBytes(1L << 40);
-            node.addNumaBuilder()
-                    .addAllCoreIds(IntStream.range(0, processors).boxed().toList());
-            cluster.register("machine", node.build());
+            cluster.register("machine", LogWindow.machine(processors));
         }
 
         /** The events of all regions cause passes, so a region has no timer of its own. */
@@ -93,7 +84,7 @@ public final class RegionWait implements Callable<Integer> {
         List<Arrival> arrivals = new ArrayList<>();
         for (Path file : files) {
             logs.add(SwfLogs.whole(file, OptionalInt.empty(), TraceBounds.ordinary()));
-            add(logs.get(logs.size() - 1).log(), logs.size() - 1, arrivals);
+            arrivals.addAll(LogWindow.arrivals(logs.get(logs.size() - 1).log(), logs.size() - 1, days));
         }
         arrivals.sort(Comparator.comparingLong(Arrival::millis));
         List<LongSummaryStatistics> apart = replay(logs, arrivals, false);
@@ -108,28 +99,6 @@ public final class RegionWait implements Callable<Integer> {
                     pooled.get(row).getAverage() / 1_000);
         }
         return 0;
-    }
-
-    private void add(JobLog log, int origin, List<Arrival> arrivals) {
-        long from = Math.max(log.submit(0), (log.submit(0) + log.submit(log.size() - 1) - days * DAY_SECONDS) / 2);
-        for (int number = 0; number < log.size() && log.submit(number) < from + days * DAY_SECONDS; number++) {
-            if (log.submit(number) >= from) {
-                Job.Builder job = Job.newBuilder()
-                        .setName("j" + origin + "-" + number)
-                        .setTenant("default")
-                        .setPrincipal("u" + origin + "-" + log.user(number));
-                job.getSpecBuilder()
-                        .setScheduler(Names.SCHEDULER_DEFAULT)
-                        .setTimeLimitMillis(1_000 * Math.max(1, log.requested(number)))
-                        .addGroupsBuilder()
-                        .setName("main")
-                        .setCount(1)
-                        .getResourcesBuilder()
-                        .setCpuMillicores(1_000L * log.processors(number));
-                arrivals.add(new Arrival(
-                        1_000 * (1 + log.submit(number) - from), origin, job.build(), 1_000 * log.run(number)));
-            }
-        }
     }
 
     /** The waits by origin, and then of all jobs. */
