@@ -1,10 +1,10 @@
 package io.surestate.command.cluster;
 
+import io.surestate.api.NodeSummaries;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeFilter;
-import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.command.connect.Session;
@@ -37,23 +37,10 @@ public final class NodeLists {
         return listed(session).nodes();
     }
 
-    /**
-     * Returns all nodes, ordered by name, with only the pool and the classes of their specs. A node that has conditions also keeps its
-     * devices. The hardware of thousands of nodes would otherwise keep the garbage collector busy.
-     */
+    /** Returns all nodes, ordered by name, {@link NodeSummaries#withoutHardware without their hardware}, which older servers send anyway. */
     public static List<Entry> withoutHardware(Session session) {
-        return listed(session, NodeFilter.getDefaultInstance(), NodeLists::withoutHardware)
+        return listed(session, NodeFilter.newBuilder().setWithoutHardware(true).build(), NodeSummaries::withoutHardware)
                 .nodes();
-    }
-
-    private static Node withoutHardware(Node node) {
-        NodeSpec spec = node.getSpec();
-        return node.toBuilder()
-                .setSpec(NodeSpec.newBuilder()
-                        .setPool(spec.getPool())
-                        .addAllJobClasses(spec.getJobClassesList())
-                        .addAllDevices(node.getStatus().getConditionsCount() > 0 ? spec.getDevicesList() : List.of()))
-                .build();
     }
 
     /** Returns at least one node for each combination of totals, pool and classes. */

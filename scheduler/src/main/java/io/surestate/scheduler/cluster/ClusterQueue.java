@@ -472,11 +472,7 @@ public final class ClusterQueue {
     /** Returns what other threads may read of this moment. */
     public PublishedQueue published() {
         return new PublishedQueue(
-                waits(),
-                head(),
-                preallocated(),
-                preemptions.blocked().byService(),
-                setAside().size());
+                waits(), head(), preallocated(), preemptions.blocked().byService(), setAside());
     }
 
     /** Returns a job's expected run time in milliseconds, if it is known. Any thread may call this. */

@@ -6,6 +6,7 @@ import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.wait.WaitExplainer;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.statemachine.state.ClusterState;
@@ -21,14 +22,14 @@ import java.util.TreeSet;
  * @param head the backfill reservation
  * @param preallocated the recurring jobs that are expected, with the nodes that are kept for them
  * @param blockedPreemptions says, for each service, how many of its ready replicas a preemption waits for
- * @param jobsSetAside counts the jobs on which the scheduler has failed
+ * @param setAside the jobs on which the scheduler has failed
  */
 public record PublishedQueue(
         WaitExplainer waits,
         Optional<BackfillReservation> head,
         List<PreallocatedNodes> preallocated,
         Map<String, Integer> blockedPreemptions,
-        int jobsSetAside) {
+        SetAsideJobs setAside) {
     /** Returns the reserved nodes and resources that a running job must not use when it moves at this timestamp. */
     public Reserved reservedAgainst(ClusterState state, Job job, long timestamp) {
         Reserved backfill = head.map(BackfillReservation::reserved).orElse(Reserved.NOTHING);

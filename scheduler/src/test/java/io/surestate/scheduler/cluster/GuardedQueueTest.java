@@ -98,7 +98,7 @@ class GuardedQueueTest {
         assertThat(running()).containsExactly("before", "after");
         assertThat(failures).extracting(JobFailure::uid).containsExactly(faulty.getUid());
         PublishedQueue published = queue.loaded().published();
-        assertThat(published.jobsSetAside()).isOne();
+        assertThat(published.setAside().size()).isOne();
         assertThat(published.waits().waitReason(faulty).getCode()).isEqualTo(WaitCode.WAIT_CODE_SCHEDULER_ERROR);
         assertThat(published.waits().reason(faulty.getUid()).orElseThrow())
                 .contains("IllegalStateException")
@@ -132,7 +132,7 @@ class GuardedQueueTest {
         settle();
 
         assertThat(running()).containsExactly("faulty");
-        assertThat(queue.loaded().published().jobsSetAside()).isZero();
+        assertThat(queue.loaded().published().setAside().size()).isZero();
     }
 
     @Test
@@ -144,7 +144,7 @@ class GuardedQueueTest {
 
         assertThat(running()).containsExactly("after");
         assertThat(failures).hasSize(2);
-        assertThat(queue.loaded().published().jobsSetAside()).isEqualTo(1_000);
+        assertThat(queue.loaded().published().setAside().size()).isEqualTo(1_000);
     }
 
     @Test

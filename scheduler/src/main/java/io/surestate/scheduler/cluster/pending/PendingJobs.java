@@ -17,6 +17,7 @@ import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -137,14 +138,14 @@ public final class PendingJobs {
 
     /** Returns a copy of the last failures, keyed by the {@link RequestClass} or the {@link LimitedRequest} that had them. */
     public Map<Object, SearchFailure> failures() {
-        Map<Object, SearchFailure> failures = new IdentityHashMap<>(classes.size());
+        IdentityHashMap<Object, SearchFailure> failures = new IdentityHashMap<>(classes.size());
         for (RequestClass requests : classes.values()) {
             if (requests.lastFailure != null) {
                 failures.put(requests, requests.lastFailure);
             }
         }
         byAccounts.values().forEach(limited -> limited.failure().ifPresent(failure -> failures.put(limited, failure)));
-        return failures;
+        return Collections.unmodifiableMap(failures);
     }
 
     public Entry of(QueuedJob job) {

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node;
 
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Names;
+import io.surestate.api.NodeSummaries;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
@@ -277,8 +278,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 return reply.setPage(PageInfo.newBuilder().setNextPageToken(pages.next(start, last)))
                         .build();
             }
-            reply.addNodes(entry.node()).addUsages(usage(entry));
-            fill.add(entry.node());
+            Node shown = filter.getWithoutHardware() ? NodeSummaries.withoutHardware(entry.node()) : entry.node();
+            reply.addNodes(shown).addUsages(usage(entry));
+            fill.add(shown);
             last = entry.node().getName();
         }
         return reply.build();

@@ -25,6 +25,7 @@ import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -117,6 +118,7 @@ public final class QueueQueries {
                     .build());
         }
         return Explainer.explainStarted(job)
+                .or(() -> explainSetAside(job))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> query(
                         forecast.get(view.state()),
@@ -126,6 +128,16 @@ public final class QueueQueries {
                                         shared.forecast().explain(view.state(), job),
                                         scheduling.nodeWait(job.getUid())),
                                 shared)));
+    }
+
+    /** A trial of such a job would fail as its pass did, or else promise a start that the scheduler does not try. */
+    private Optional<JobExplanation> explainSetAside(Job job) {
+        return scheduling
+                .setAsideReason(job.getUid())
+                .map(reason -> JobExplanation.newBuilder()
+                        .setReason(reason)
+                        .setBindingConstraint("scheduler")
+                        .build());
     }
 
     private static JobExplanation withAge(JobExplanation explanation, SharedForecast.Answer shared) {

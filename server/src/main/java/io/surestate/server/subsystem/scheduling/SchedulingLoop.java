@@ -107,6 +107,10 @@ public final class SchedulingLoop implements Controller {
         if (JobState.wasStoppedForRestartInPlace(job)) {
             return RestartReason.of(job);
         }
+        Optional<String> setAside = setAsideReason(job.getUid());
+        if (setAside.isPresent()) {
+            return setAside;
+        }
         Optional<JobEntry> growing = view.state().job(job.getUid()).filter(JobEntry::wantsMore);
         if (growing.isPresent()) {
             return Optional.of((growing.get().wantsTasks() ? "more tasks" : "spares") + NO_MORE);
@@ -118,6 +122,11 @@ public final class SchedulingLoop implements Controller {
         return nodeWait(job.getUid())
                 .map(wait -> wait.beside(queued.orElse("")))
                 .or(() -> queued);
+    }
+
+    /** Returns why the scheduler leaves a job alone, if a pass has failed on it. Any thread may call this. */
+    public Optional<String> setAsideReason(String uid) {
+        return published().flatMap(queue -> queue.setAside().reason(uid));
     }
 
     /** Returns why a queued job did not fit when it was last tried, without what node pools add. Any thread may call this. */
@@ -300,7 +309,7 @@ public final class SchedulingLoop implements Controller {
 
     private void ran(QueueWorker present, QueueWorker.Run run) {
         nextRunMillis = run.nextRunMillis();
-        counters.setJobsSetAside(present.published().jobsSetAside());
+        counters.setJobsSetAside(present.published().setAside().size());
         run.plan().ifPresent(plan -> {
             planInFlight = true;
             at.proposals()

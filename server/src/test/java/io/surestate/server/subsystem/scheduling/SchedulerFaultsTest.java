@@ -14,6 +14,7 @@ import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
+import io.surestate.statemachine.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -68,6 +69,8 @@ class SchedulerFaultsTest {
                 .containsExactly(JobPhase.JOB_PHASE_RUNNING, JobPhase.JOB_PHASE_PENDING, JobPhase.JOB_PHASE_RUNNING);
         assertThat(scheduling.waitReason(job("faulty")).orElseThrow().getCode())
                 .isEqualTo(WaitCode.WAIT_CODE_SCHEDULER_ERROR);
+        StateView view = server.core().applyLoop().views().newest();
+        assertThat(scheduling.reason(view, job("faulty")).orElseThrow()).contains("set it aside");
         assertThat(scheduling.planner().orElseThrow().failures()).isOne();
         assertThat(scheduling.statistics().getJobsSetAside()).isOne();
 
