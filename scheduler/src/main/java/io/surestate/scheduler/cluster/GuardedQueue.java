@@ -60,6 +60,11 @@ public final class GuardedQueue {
         });
     }
 
+    /** Returns whether the queue has the jobs of the state, which the next call otherwise loads. */
+    public boolean isLoaded() {
+        return loaded;
+    }
+
     /** Returns the queue for reading, with all jobs of the state. */
     public ClusterQueue loaded() {
         while (!loaded) {

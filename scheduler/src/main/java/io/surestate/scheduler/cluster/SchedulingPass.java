@@ -221,6 +221,7 @@ final class SchedulingPass implements Capacity {
         }
         RequestClass requests = entry.requests();
         Optional<SearchFailure> failure = requests.failure(tracker.releaseCount(), restrictions.of(requests, job));
+        full |= parts.budget().isCommitDue();
         if (full || failure.isEmpty() || requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
             return Optional.empty();
         }

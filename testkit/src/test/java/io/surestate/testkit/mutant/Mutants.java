@@ -50,7 +50,7 @@ final class Mutants {
                                 "if (entry.revision() % 97 != 0) { kept.put(entry.revision(), added); }"))),
                 new Mutant(
                         "a command of a leader that was replaced takes effect",
-                        10,
+                        1,
                         List.of(core("Core", "if (term != 0 && term != context.term()) {", "if (term < 0) {"))),
                 new Mutant(
                         "the outcome of a request is forgotten",
@@ -70,7 +70,7 @@ final class Mutants {
                                         .ifPresent(place -> txn.release(place, reason));"""))),
                 new Mutant(
                         "a named place that is evicted is free at once",
-                        5,
+                        2,
                         List.of(core(
                                 "ledger.Evictor",
                                 "txn.move(allocation, AllocationState.ALLOCATION_STATE_RELEASING, \"evicted: \" + reason);",
@@ -84,24 +84,24 @@ final class Mutants {
                                 "Nominations.settle(txn, changed);"))),
                 new Mutant(
                         "commands about an earlier epoch of a node are taken",
-                        6,
+                        1,
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
                         "the lease of a suspected node is renewed",
-                        6,
+                        1,
                         List.of(server(
                                 "subsystem.node.session.AgentHub",
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
                                 "boolean withheld = false;"))),
                 new Mutant(
                         "the lease of a suspected node is renewed while it registers",
-                        1,
+                        2,
                         List.of(
                                 server("subsystem.node.session.LeaseGrants", "exclude(node);", ""),
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
                         "the lease of a suspected node is renewed ahead of the leader loop",
-                        39,
+                        100,
                         List.of(server(
                                 "subsystem.node.session.LeaseGrants",
                                 "renewableNode(session.hello())",
@@ -116,7 +116,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        76,
+                        131,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",

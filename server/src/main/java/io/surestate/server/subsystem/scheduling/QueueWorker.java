@@ -82,6 +82,10 @@ final class QueueWorker {
 
     /** Takes the news, and runs a pass if one is due. */
     Run run(Function<ClusterState, NodeSignals> signals) {
+        if (!queue.isLoaded()) {
+            // Loading takes long, and the jobs that come meanwhile should not miss the first pass.
+            takeNews();
+        }
         ClusterState state = takeNews();
         Optional<Plan> plan = queue.loaded().nextPlanMillis() <= queue.clusterMillis()
                 ? pass(signals.apply(state))
