@@ -2,6 +2,7 @@
 
 import argparse
 import os
+import re
 import shutil
 from pathlib import Path
 
@@ -49,7 +50,9 @@ def parse() -> argparse.Namespace:
     options = parser.parse_args()
     if options.distribution and not (options.distribution / "bin/surestated").exists():
         parser.error(f"--distribution: {options.distribution} (expected: a directory with bin/surestated)")
-    if options.jfr and not options.jfr.parent.is_dir():
+    if options.heap and not re.fullmatch(r"[1-9][0-9]*[mMgG]", options.heap):
+        parser.error(f"--heap: {options.heap} (expected: a size such as 4g or 512m)")
+    if options.jfr and (options.jfr.is_dir() or not options.jfr.parent.is_dir()):
         parser.error(f"--jfr: {options.jfr} (expected: a file in a directory that exists)")
     if options.slurm and not all(shutil.which(name, path="/usr/sbin:/sbin") for name in ("slurmctld", "munged")):
         parser.error("--slurm: slurmctld or munged not found (expected: installed)")

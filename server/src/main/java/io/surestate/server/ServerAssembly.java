@@ -217,7 +217,7 @@ public final class ServerAssembly implements AutoCloseable {
                 .planners()
                 .forEach(planner -> meters.collect(samples -> {
                     samples.add(Metric.PLANNER_TIME, planner.busyNanos() / NANOS_PER_SECOND, planner.name());
-                    samples.add(Metric.PLANNER_FAILURES, planner.failures(), planner.name());
+                    samples.add(Metric.PLANNER_FAILURES, (double) planner.failures(), planner.name());
                 }));
         meters.collect(samples -> TlsMetrics.sampleAuthorityFiles(authorityFiles(config), samples));
         buildTransport = () -> new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);

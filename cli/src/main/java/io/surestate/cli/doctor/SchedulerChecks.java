@@ -47,7 +47,7 @@ final class SchedulerChecks {
     private static String summary(SchedulerStatistics counted) {
         return String.format(
                 Locale.ROOT,
-                "since the election: passes %,d (mean %s and %,d jobs, longest %s, cut short %,d), starts %,d, preemptions %,d",
+                "since the election: passes %,d (mean time %s, mean depth %,d, longest %s, cut short %,d), starts %,d, preemptions %,d",
                 counted.getPasses(),
                 time(counted.getTotalPassMicros() / Math.max(1, counted.getPasses())),
                 counted.getTotalPassJobs() / Math.max(1, counted.getPasses()),

@@ -42,7 +42,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -68,7 +67,7 @@ import java.util.random.RandomGenerator;
  * #published}.
  */
 public final class ClusterQueue {
-    private final Options options;
+    private final QueueOptions options;
     private final RunHistory history;
     private final UsageTracker tracker;
     private final PendingJobs pending;
@@ -90,23 +89,6 @@ public final class ClusterQueue {
     private boolean lastPlanStarted;
     private PassStatistics lastPass = PassStatistics.NONE;
 
-    /**
-     * What a queue is made with.
-     *
-     * @param learns whether it learns from the jobs that it sees, which an estimate does not
-     * @param monotonicNanos measures passes for their deadline; with a constant, they have none
-     */
-    private record Options(
-            QueueOrder order,
-            Backfill backfill,
-            boolean learns,
-            Supplier<DefaultScheduler> scheduler,
-            LongSupplier monotonicNanos) {
-        static Options learning(RandomGenerator random, QueueOrder order, Backfill backfill, LongSupplier nanos) {
-            return new Options(order, backfill, true, () -> DefaultScheduler.placing(random), nanos);
-        }
-    }
-
     /** Creates a queue that knows nothing of the past. The same random numbers give the same plans. */
     public ClusterQueue(RandomGenerator random) {
         this(random, () -> 0);
@@ -114,7 +96,7 @@ public final class ClusterQueue {
 
     /** Creates a queue whose passes have a deadline on this clock, so that a new job does not wait for a long one. */
     public ClusterQueue(RandomGenerator random, LongSupplier monotonicNanos) {
-        this(Options.learning(random, QueueOrder.AREA_LEARNED, Backfill.EASY, monotonicNanos));
+        this(QueueOptions.learning(random, QueueOrder.AREA_LEARNED, Backfill.EASY, monotonicNanos));
     }
 
     /** Returns a queue that makes the same plans without skipping jobs or searches, for tests to compare with. */
@@ -127,15 +109,19 @@ public final class ClusterQueue {
 
     /** Returns a queue that has another policy than that of the servers. */
     public static ClusterQueue replaying(RandomGenerator random, QueueOrder order, Backfill backfill) {
-        return new ClusterQueue(Options.learning(random, order, backfill, () -> 0));
+        return new ClusterQueue(QueueOptions.learning(random, order, backfill, () -> 0));
     }
 
-    private ClusterQueue(Options options) {
+    private ClusterQueue(QueueOptions options) {
         this(options, new RunHistory(), new DecayedUsage(1), new RecurringJobs(), SetAsideJobs.NONE);
     }
 
     private ClusterQueue(
-            Options options, RunHistory history, DecayedUsage past, RecurringJobs recurring, SetAsideJobs setAside) {
+            QueueOptions options,
+            RunHistory history,
+            DecayedUsage past,
+            RecurringJobs recurring,
+            SetAsideJobs setAside) {
         this.options = options;
         this.history = history;
         this.tracker = new UsageTracker(past);
@@ -179,7 +165,7 @@ public final class ClusterQueue {
      */
     public static ClusterQueue continuing(QueueSnapshot snapshot) {
         ClusterQueue queue = new ClusterQueue(
-                new Options(QueueOrder.AREA_LEARNED, Backfill.EASY, false, DefaultScheduler::probing, () -> 0),
+                QueueOptions.ESTIMATING,
                 snapshot.history(),
                 snapshot.past().copy(),
                 new RecurringJobs(),

@@ -41,7 +41,7 @@ final class CordonedStarts {
 
     /** Returns, by uid, why such jobs did not fit. The failure that the pass has found would blame the cordon. */
     Map<String, SearchFailure> failures() {
-        return Map.copyOf(failures);
+        return new LinkedHashMap<>(failures);
     }
 
     /** Places the jobs that fit, and takes them out of the queue. */

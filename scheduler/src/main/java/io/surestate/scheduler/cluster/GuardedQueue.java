@@ -27,7 +27,7 @@ public final class GuardedQueue {
     private long now;
     private boolean loaded;
 
-    /** @param onSetAside is told of each error for which a job is set aside */
+    /** @param onSetAside receives each error for which a job is set aside */
     public GuardedQueue(ClusterQueue empty, Consumer<JobFailure> onSetAside) {
         this.queue = empty;
         this.onSetAside = onSetAside;

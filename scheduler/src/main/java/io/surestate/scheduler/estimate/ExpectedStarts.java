@@ -9,6 +9,8 @@ import io.surestate.api.v1.StartBasis;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -62,7 +64,7 @@ public final class ExpectedStarts {
                 work += (double) size * (end.getAsLong() - snapshot.now());
             }
         }
-        return new ExpectedStarts(snapshot, new Running(sizes, work), Map.of(), snapshot.now(), true);
+        return new ExpectedStarts(snapshot, new Running(sizes, work), Collections.emptyMap(), snapshot.now(), true);
     }
 
     static boolean isPlaced(Job job) {
@@ -76,7 +78,7 @@ public final class ExpectedStarts {
      * @param moreWillEnd whether a job with a predictable end still runs then
      */
     ExpectedStarts simulatedUntil(long time, Map<String, Start> starts, boolean moreWillEnd) {
-        return new ExpectedStarts(snapshot, running, Map.copyOf(starts), time, moreWillEnd);
+        return new ExpectedStarts(snapshot, running, new LinkedHashMap<>(starts), time, moreWillEnd);
     }
 
     /** Returns the simulated start of a job, if it had one. */

@@ -8,6 +8,7 @@ import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import java.util.function.Function;
 final class NodeProbe {
     private final Function<ClusterState, PlacementView> kind;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
-    private Map<String, Row> built = Map.of();
+    private Map<String, Row> built = Collections.emptyMap();
     private Shown shown;
 
     private record Row(Object version, NodeRow row) {}

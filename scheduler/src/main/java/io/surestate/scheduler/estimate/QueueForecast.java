@@ -12,6 +12,8 @@ import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,10 +50,18 @@ public final class QueueForecast {
     private QueueForecast(QueueSnapshot snapshot, ExplainerCache cache) {
         this.cache = cache;
         this.snapshot = snapshot;
-        this.byUid = new Lazy<>(() -> snapshot.selected().stream()
-                .collect(Collectors.toMap(position -> position.job().getUid(), position -> position)));
-        this.byTenant = new Lazy<>(() -> snapshot.selected().stream()
-                .collect(Collectors.groupingBy(position -> position.job().getTenant())));
+        this.byUid = new Lazy<>(() -> {
+            Map<String, Position> all = new LinkedHashMap<>();
+            snapshot.selected().forEach(position -> all.put(position.job().getUid(), position));
+            return all;
+        });
+        this.byTenant = new Lazy<>(() -> {
+            Map<String, List<Position>> all = new LinkedHashMap<>();
+            snapshot.selected()
+                    .forEach(position -> all.computeIfAbsent(position.job().getTenant(), first -> new ArrayList<>())
+                            .add(position));
+            return all;
+        });
         this.extrapolated = new Lazy<>(() -> ExpectedStarts.extrapolated(snapshot));
         this.front = new Lazy<>(() -> StartEstimates.withFirstJobs(snapshot));
     }
@@ -70,7 +80,7 @@ public final class QueueForecast {
         return snapshot;
     }
 
-    /** Runs the first jobs of the queue forward, up to a bounded number of steps, or until it is told to stop. */
+    /** Runs the first jobs of the queue forward, up to a bounded number of steps, while {@code goOn} holds. */
     public void simulate(BooleanSupplier goOn) {
         if (!snapshot.first().isEmpty()) {
             Set<String> uids = snapshot.first().stream()

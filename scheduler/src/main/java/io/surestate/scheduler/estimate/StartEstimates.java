@@ -93,7 +93,7 @@ final class StartEstimates {
     }
 
     /**
-     * Simulates until these jobs have started, up to a bounded number of steps, or until it is told to stop.
+     * Simulates until these jobs have started, up to a bounded number of steps, while {@code goOn} holds.
      *
      * @param progress gets the starts after each step
      */

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Offers one node as it will be after some of its allocations have ended. Not thread-safe. */
@@ -95,7 +96,7 @@ final class FutureNode {
     NodeOffer after(List<String> ended) {
         if (!ended.equals(lastEnded)) {
             lastEnded = ended;
-            last = offer(Set.copyOf(ended));
+            last = offer(new TreeSet<>(ended));
         }
         return last;
     }

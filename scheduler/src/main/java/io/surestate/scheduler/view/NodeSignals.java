@@ -3,6 +3,7 @@ package io.surestate.scheduler.view;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ public interface NodeSignals {
 
         @Override
         public Map<String, Set<Rule>> underPressure(List<NodeEntry> nodes) {
-            return Map.of();
+            return Collections.emptyMap();
         }
 
         @Override

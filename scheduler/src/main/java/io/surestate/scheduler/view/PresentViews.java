@@ -8,6 +8,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +21,7 @@ public final class PresentViews {
     private NodeEntry[] entries = new NodeEntry[0];
 
     private @Nullable NodeOffer[] offers = new NodeOffer[0];
-    private Map<String, Set<Rule>> pressure = Map.of();
+    private Map<String, Set<Rule>> pressure = Collections.emptyMap();
 
     /**
      * Returns the view of a state. Its offers have no telemetry, which changes with every heartbeat and is needed only of the nodes that

@@ -19,7 +19,6 @@ import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +137,7 @@ public final class PendingJobs {
 
     /** Returns a copy of the last failures, keyed by the {@link RequestClass} or the {@link LimitedRequest} that had them. */
     public Map<Object, SearchFailure> failures() {
-        IdentityHashMap<Object, SearchFailure> failures = new IdentityHashMap<>(classes.size());
+        Map<Object, SearchFailure> failures = new LinkedHashMap<>(2 * classes.size());
         for (RequestClass requests : classes.values()) {
             if (requests.lastFailure != null) {
                 failures.put(requests, requests.lastFailure);

@@ -10,6 +10,7 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +22,8 @@ import java.util.stream.Collectors;
 /** Lists the gangs that could be preempted. It computes again only what has changed since the last list. Not thread-safe. */
 final class RunningGangs {
     private final UsageTracker tracker;
-    private Map<String, Levels> byRoot = Map.of();
-    private Map<String, Held> byUid = Map.of();
+    private Map<String, Levels> byRoot = Collections.emptyMap();
+    private Map<String, Held> byUid = Collections.emptyMap();
     private Set<String> unready = Set.of();
     private long listedAtInventory = -1;
 
@@ -61,8 +62,8 @@ final class RunningGangs {
     private void followInventory() {
         if (listedAtInventory != tracker.inventoryChangeCount()) {
             listedAtInventory = tracker.inventoryChangeCount();
-            byRoot = Map.of();
-            byUid = Map.of();
+            byRoot = Collections.emptyMap();
+            byUid = Collections.emptyMap();
             unready = tracker.nodes().stream()
                     .filter(node -> !node.ready())
                     .map(node -> node.node().getName())

@@ -44,7 +44,7 @@ final class QueueWorker {
      */
     record Run(Optional<Plan> plan, long nextRunMillis) {}
 
-    /** @param onSetAside is told of each error for which a job is set aside */
+    /** @param onSetAside receives each error for which a job is set aside */
     QueueWorker(ControllerContext at, SchedulerCounters counters, Consumer<JobFailure> onSetAside) {
         this.at = at;
         this.counters = counters;

@@ -1,0 +1,29 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.queue.Backfill;
+import io.surestate.scheduler.queue.QueueOrder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * What a {@link ClusterQueue} is made with.
+ *
+ * @param learns whether it learns from the jobs that it sees
+ * @param monotonicNanos measures passes for their deadline; with a constant, they have none
+ */
+record QueueOptions(
+        QueueOrder order,
+        Backfill backfill,
+        boolean learns,
+        Supplier<DefaultScheduler> scheduler,
+        LongSupplier monotonicNanos) {
+    /** An estimate has the servers' order, but learns nothing. */
+    static final QueueOptions ESTIMATING =
+            new QueueOptions(QueueOrder.AREA_LEARNED, Backfill.EASY, false, DefaultScheduler::probing, () -> 0);
+
+    static QueueOptions learning(RandomGenerator random, QueueOrder order, Backfill backfill, LongSupplier nanos) {
+        return new QueueOptions(order, backfill, true, () -> DefaultScheduler.placing(random), nanos);
+    }
+}
