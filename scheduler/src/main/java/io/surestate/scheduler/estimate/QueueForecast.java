@@ -115,7 +115,7 @@ public final class QueueForecast {
                 .filter(job::equals)
                 .isPresent();
         QueueSnapshot own =
-                known || !JobGates.isSchedulable(job) && !job.getSpec().getHeld()
+                known || (!JobGates.isSchedulable(job) && !job.getSpec().getHeld())
                         ? snapshot
                         : snapshot.withState(snapshot.state().apply(new Change.JobPut(job)));
         Optional<Position> position = Optional.ofNullable(byUid.get().get(job.getUid()))

@@ -32,7 +32,7 @@ public record WaitRecords(
      *
      * @param pass its number
      * @param failures are those of {@link PendingJobs#failures}
-     * @param ignoringCordons holds the failures of the jobs with {@code ignoreCordons}, by uid
+     * @param ignoringCordons holds the failures of the jobs that ignore cordons, by uid
      * @param headFailure says why the head did not fit. Its request class cannot, because that also records the failures of jobs behind it
      * @param uncommitted the jobs that the pass has placed, while the state does not have them
      */

@@ -8,6 +8,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.server.fixture.LoneServer;
+import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.metrics.Meters;
 import io.surestate.server.subsystem.scheduling.SchedulerCounters;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -48,9 +49,8 @@ class SchedulerMetricsTest {
     }
 
     private void join() {
-        Envelope.Builder command = Envelope.newBuilder();
-        command.getRegisterNodeBuilder().setHello(LoneServer.hello("n1", "i", 3));
-        propose(command);
+        server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 3));
+        server.advance(200);
     }
 
     private void propose(Envelope.Builder command) {
