@@ -77,6 +77,7 @@ public final class SchedulingLoop implements Controller {
     private volatile Map<String, NodeWait> nodeWaits = Map.of();
     private boolean planInFlight;
     private long offeredRevision;
+    private long seenRunUpdates;
     private boolean hasNews;
     private long nextRunMillis;
     private long learnAtMillis;
@@ -241,6 +242,7 @@ public final class SchedulingLoop implements Controller {
         worker = Optional.of(new QueueWorker(at, counters, planner::countFailure));
         planInFlight = false;
         offeredRevision = -1;
+        seenRunUpdates = 0;
         boolean hasHistory = at.views().newest().state().meta().getFinishedJobs() > 0;
         learnAtMillis = hasHistory ? at.clock().millis() + LEARN_AFTER_MILLIS : Long.MAX_VALUE;
     }
@@ -280,6 +282,10 @@ public final class SchedulingLoop implements Controller {
             present.offer(view.state(), changed);
             hasNews = true;
         }
+        // The reader of history adds the past runs of recurring jobs to the queue's detector itself.
+        long runUpdates = present.recurringJobs().runUpdateCount();
+        hasNews |= runUpdates != seenRunUpdates;
+        seenRunUpdates = runUpdates;
     }
 
     private void offer(QueueWorker present, Consumer<ClusterQueue> result) {
