@@ -16,7 +16,7 @@ interface ForecastThreads {
     /** Returns the processor time that the calling thread has used. */
     long cpuNanos();
 
-    /** @param pool has a thread for each forecast, and one more */
+    /** Runs forecasts on this pool, which has a thread for each forecast, and one more. */
     static ForecastThreads of(ScheduledExecutorService pool, LongSupplier monotonicNanos) {
         return new ForecastThreads() {
             @Override
