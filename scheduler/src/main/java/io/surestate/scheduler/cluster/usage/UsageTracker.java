@@ -108,7 +108,7 @@ public final class UsageTracker {
         return past;
     }
 
-    /** Returns a copy of the past usage in which nobody holds anything from now on, for a new tracker. */
+    /** Returns a copy of the past usage with a present usage of zero, for a new tracker. */
     public DecayedUsage idlePast(long now) {
         DecayedUsage idle = past.copy();
         past.tenants().forEach(share -> idle.use(share, Quantities.ZERO, now));
