@@ -9,6 +9,7 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +20,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What the job classes of one state, and its setting for fair share, say about the jobs in the queue. Immutable. */
+/** What the job classes of one state, and its settings for fair share and run time, say about jobs. Immutable. */
 public final class ClassRules {
     private final Map<String, JobClass> classes;
     private final boolean userFairShare;
+    private final long clusterMinRunMillis;
     private final Set<String> preemptors = new TreeSet<>();
     /** By class, then by scope; only those that bound anything. */
     private final Map<String, Map<JobClasses.Scope, Map<String, Long>>> maxima = new TreeMap<>();
@@ -30,6 +32,7 @@ public final class ClassRules {
     public ClassRules(ClusterState state) {
         classes = ResourceKinds.JOB_CLASS.in(state);
         userFairShare = state.meta().getQueueSettings().getUserFairShare();
+        clusterMinRunMillis = state.meta().getQueueSettings().getMinRunMillis();
         for (JobClass one : classes.values()) {
             preemptors.addAll(one.getPreemptedByList());
             Map<JobClasses.Scope, Map<String, Long>> byScope = new EnumMap<>(JobClasses.Scope.class);
@@ -45,6 +48,7 @@ public final class ClassRules {
     public boolean holdIn(ClusterState state) {
         SortedMap<String, JobClass> others = ResourceKinds.JOB_CLASS.in(state);
         return userFairShare == state.meta().getQueueSettings().getUserFairShare()
+                && clusterMinRunMillis == state.meta().getQueueSettings().getMinRunMillis()
                 && (classes == others || classes.equals(others));
     }
 
@@ -99,6 +103,17 @@ public final class ClassRules {
         return hasPreemption()
                 && of(victim).anyMatch(one -> !Collections.disjoint(one.getPreemptedByList(), names))
                 && classPriority(job) > classPriority(victim);
+    }
+
+    /** Returns how long a job runs before it may be preempted: what its QOS says, or else its partition, or else the cluster. */
+    public long minRunMillis(Job victim) {
+        return classes.isEmpty()
+                ? clusterMinRunMillis
+                : of(victim)
+                        .filter(JobClass::hasMinRunMillis)
+                        .max(Comparator.comparing(JobClass::getQos))
+                        .map(JobClass::getMinRunMillis)
+                        .orElse(clusterMinRunMillis);
     }
 
     private Stream<JobClass> of(Job job) {

@@ -13,6 +13,11 @@ public final class AllocationStates {
                 && allocation.getHold().isEmpty();
     }
 
+    /** Returns the id by which a guarantee orders the allocation: the one whose place it has inherited, or else its own. */
+    public static String seniority(Allocation allocation) {
+        return allocation.getSeniority().isEmpty() ? allocation.getId() : allocation.getSeniority();
+    }
+
     /** Whether the transition is allowed; false for equal states. */
     public static boolean mayBecome(AllocationState from, AllocationState to) {
         return switch (from) {
