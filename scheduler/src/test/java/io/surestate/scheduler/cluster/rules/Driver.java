@@ -1,0 +1,152 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualScheduler;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/** Runs the real queue on the real ledger, as a leader does. */
+final class Driver {
+    /** Each event is followed by this much time, in which the queue comes to rest. */
+    static final long PAUSE_MILLIS = 2_000;
+
+    private static final long REST_MILLIS = 500;
+    private static final int ROUNDS_MAX = 500;
+
+    final List<Host> hosts;
+    final VirtualCluster cluster;
+    final History history;
+    final Mode mode;
+
+    private final Controllers controllers = new Controllers(this);
+    private final Observer observer;
+
+    private ClusterQueue queue;
+    private VirtualScheduler scheduler;
+
+    /**
+     * Says how a cluster is run.
+     *
+     * @param slowStops lets the queue go on planning while tasks are still stopping
+     * @param learns selects the queue of the servers, which learns run times and how to pack. That takes most of a small cluster's
+     *     time. Otherwise it is the same queue as estimates use it, which packs by best fit
+     */
+    record Mode(boolean slowStops, boolean learns) {}
+
+    Driver(List<Host> hosts, VirtualCluster cluster, Mode mode, Observer observer) {
+        this.hosts = hosts;
+        this.cluster = cluster;
+        this.history = new History(cluster);
+        this.mode = mode;
+        this.observer = observer;
+        this.queue = newQueue();
+        this.scheduler = connect();
+    }
+
+    private ClusterQueue newQueue() {
+        ClusterQueue learning = new ClusterQueue(new SplittableRandom(1));
+        if (mode.learns) {
+            return learning;
+        }
+        learning.follow(state(), now());
+        return ClusterQueue.continuing(learning.snapshot(none -> false, 0));
+    }
+
+    private VirtualScheduler connect() {
+        VirtualScheduler connected = new VirtualScheduler(cluster, queue);
+        state().jobs().forEach(entry -> queue.update(entry.job()));
+        return connected;
+    }
+
+    void newLeader() {
+        queue = newQueue();
+        scheduler = connect();
+        history.newLeader();
+    }
+
+    /** Returns a ledger that goes on from the present state and time. */
+    VirtualCluster copy() {
+        VirtualCluster copy = VirtualCluster.of(state());
+        copy.advance(now());
+        return copy;
+    }
+
+    ClusterState state() {
+        return cluster.state();
+    }
+
+    long now() {
+        return cluster.timeMillis();
+    }
+
+    ClusterQueue queue() {
+        return queue;
+    }
+
+    List<BackfillReservation> reservations() {
+        return queue.head().stream().toList();
+    }
+
+    void sync() {
+        scheduler.sync();
+    }
+
+    void fail(Consumer<VirtualCluster> fault) {
+        observer.failing(this, fault);
+        fault.accept(cluster);
+    }
+
+    /** Lets time pass, from timer to timer. */
+    void pass(long millis) {
+        long until = now() + millis;
+        settle();
+        while (now() < until) {
+            cluster.advance(Math.min(until, Math.min(queue.nextPlanMillis(), controllers.nextMillis())));
+            settle();
+        }
+    }
+
+    /** Lets the queue come to rest. */
+    void pause() {
+        pass(PAUSE_MILLIS);
+        if (queue.nextPlanMillis() > now() + REST_MILLIS) {
+            observer.atRest(this);
+        }
+    }
+
+    private void settle() {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            long revision = cluster.revision();
+            if (!mode.slowStops) {
+                controllers.stopTasks();
+            }
+            controllers.run();
+            scheduler.sync();
+            if (queue.nextPlanMillis() <= now()) {
+                plan();
+            } else {
+                controllers.stopTasks();
+                if (cluster.revision() == revision) {
+                    return;
+                }
+            }
+        }
+        throw new IllegalStateException("the queue does not come to rest");
+    }
+
+    private void plan() {
+        List<BackfillReservation> before = reservations();
+        queue.plan(NodeSignals.NONE).ifPresent(plan -> {
+            observer.planned(this, plan, before);
+            cluster.commit(plan);
+            scheduler.sync();
+            queue.planned(plan, Map.of());
+        });
+    }
+}

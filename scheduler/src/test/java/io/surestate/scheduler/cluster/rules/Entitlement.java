@@ -1,0 +1,113 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.FailedNode;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a taker may use for certain. Where the manual leaves a choice, such as which of two jobs of one priority is first, this takes
+ * the one that gives the taker less.
+ */
+final class Entitlement {
+    /** Quota may be kept for these jobs. */
+    final List<Gang> reservedQuota = new ArrayList<>();
+    /** A domain wait limits the taker to so many racks. */
+    final int racksMax;
+
+    private final Model model;
+    private final Taker taker;
+    private final int open;
+
+    Entitlement(Model model, Taker taker) {
+        this.model = model;
+        this.taker = taker;
+        List<Waiter> ahead = Waiter.aheadOf(model, taker.gang());
+        Gang gang = taker.gang();
+        boolean waitsForDomain =
+                model.now < model.history.eligibleMillis(gang) + gang.spec().getDomainWaitMillis();
+        int forGrowth = yields() ? ~leftTo(ahead) & (waitsForDomain ? ownRacks() : -1) : -1;
+        open = outsideWindows(model, taker) & ~avoided() & forGrowth;
+        racksMax = waitsForDomain && taker.kind() == Taker.Kind.START
+                ? new ExhaustiveFit(model, Taker.start(gang))
+                        .fewestRacks(model.inService)
+                        .orElse(ExhaustiveFit.ANY_RACKS)
+                : ExhaustiveFit.ANY_RACKS;
+        if (!model.policy.limits(taker.gang()).isEmpty()) {
+            ahead.stream().filter(Waiter::holdsReservation).forEach(waiter -> reservedQuota.add(waiter.gang()));
+            List<Gang> holders = List.copyOf(reservedQuota);
+            ahead.stream()
+                    .filter(waiter -> !waiter.holdsReservation() && waiter.isOld())
+                    .filter(waiter -> waiter.mayLackQuota(holders) && waiter.couldEverStart())
+                    .forEach(waiter -> reservedQuota.add(waiter.gang()));
+        }
+    }
+
+    /** Returns the nodes in service that no window closes. A gang that restarts may stay on its own until a window begins. */
+    static int outsideWindows(Model model, Taker taker) {
+        Gang gang = taker.gang();
+        int closed = model.policy.closedNodes(gang, model.now, taker.millis(model.now));
+        if (taker.kind() == Taker.Kind.REPLACEMENT || taker.kind() == Taker.Kind.MOVE) {
+            closed = (closed & ~Held.nodes(gang.held())) | model.policy.closedNodes(gang, model.now, 1);
+        }
+        return model.inService & ~closed;
+    }
+
+    /** Returns the nodes that the taker may use if it stays within a guarantee of this level. */
+    int nodes(int level) {
+        int nodes = open;
+        for (BackfillReservation reservation : model.reservations) {
+            Optional<Gang> holder = model.gang(reservation.job().getUid()).filter(gang -> gang.isWaiting(model.now));
+            if (holder.isPresent() && binds(holder.get(), level) && !isLent(reservation)) {
+                nodes &= ~Host.mask(reservation.reserved().nodes());
+            }
+        }
+        return nodes;
+    }
+
+    private boolean binds(Gang holder, int level) {
+        Gang gang = taker.gang();
+        int lead = model.policy.priority(holder) - model.policy.priority(gang);
+        boolean overridden = !holder.tenant().equals(gang.tenant()) && level > model.policy.commonDepth(gang, holder);
+        return !holder.uid().equals(gang.uid())
+                && !overridden
+                && (taker.kind() == Taker.Kind.REPLACEMENT ? lead > 0 : lead >= 0);
+    }
+
+    private boolean isLent(BackfillReservation reservation) {
+        long millis = reservation.tentative() && taker.kind() == Taker.Kind.START
+                ? model.predicted(taker.gang())
+                : taker.millis(model.now);
+        return taker.gang().limit() != Gang.FOR_EVER
+                && model.now + millis <= reservation.start().orElse(0);
+    }
+
+    private int avoided() {
+        JobStatus status = taker.gang().status();
+        return Host.mask(status.getFailedNodesList().stream()
+                        .map(FailedNode::getNode)
+                        .toList())
+                | Host.mask(status.getRestart().getSuspectNodesList());
+    }
+
+    private boolean yields() {
+        return taker.grows() || taker.kind() == Taker.Kind.MOVE;
+    }
+
+    private static int leftTo(List<Waiter> ahead) {
+        return ahead.stream()
+                .filter(waiter -> !waiter.hasWaitedLong() && !waiter.lacksQuota())
+                .mapToInt(Waiter::usableNodes)
+                .reduce(0, (one, other) -> one | other);
+    }
+
+    private int ownRacks() {
+        int racks = Held.racks(taker.gang().held());
+        return model.hosts.stream()
+                .filter(host -> (racks >> host.rack() & 1) != 0)
+                .mapToInt(Host::bit)
+                .sum();
+    }
+}

@@ -1,0 +1,93 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A job with its allocations, which are in the order of their indexes.
+ *
+ * @param running is false for a job that an earlier gang of the same plan stops or starts
+ */
+record Gang(JobEntry entry, List<Held> held, boolean running) {
+    static final long FOR_EVER = Long.MAX_VALUE / 4;
+
+    Job job() {
+        return entry.job();
+    }
+
+    String uid() {
+        return job().getUid();
+    }
+
+    String name() {
+        return job().getName();
+    }
+
+    String tenant() {
+        return job().getTenant();
+    }
+
+    JobSpec spec() {
+        return job().getSpec();
+    }
+
+    JobStatus status() {
+        return job().getStatus();
+    }
+
+    TaskGroup group(String name) {
+        return entry.group(name).orElseThrow();
+    }
+
+    List<Held> tasks() {
+        return held.stream().filter(one -> !one.slot().isSpare()).toList();
+    }
+
+    List<Held> tasks(TaskGroup group) {
+        return held.stream()
+                .filter(one -> one.slot().isIn(group) && !one.slot().isSpare())
+                .toList();
+    }
+
+    List<Held> spares(TaskGroup group) {
+        return held.stream()
+                .filter(one -> one.slot().isIn(group) && one.slot().isSpare())
+                .toList();
+    }
+
+    /** Returns the tasks of each slice, or each task of a group without slices. */
+    List<List<Held>> parts(TaskGroup group) {
+        Map<Integer, List<Held>> parts = new TreeMap<>();
+        tasks(group)
+                .forEach(task -> parts.computeIfAbsent(task.slot().part(), first -> new ArrayList<>())
+                        .add(task));
+        return List.copyOf(parts.values());
+    }
+
+    long limit() {
+        return spec().getTimeLimitMillis() == 0 ? FOR_EVER : spec().getTimeLimitMillis();
+    }
+
+    long restartMillis() {
+        return spec().hasResizeTimeMillis()
+                ? spec().getResizeTimeMillis()
+                : SchedulingLimits.RESIZE_TIME_MILLIS_DEFAULT;
+    }
+
+    /** Returns whether the job is in the queue and past its backoff. */
+    boolean isWaiting(long now) {
+        return status().getPhase() == JobPhase.JOB_PHASE_PENDING
+                && held.isEmpty()
+                && !status().getThrottled()
+                && status().getNotBeforeMillis() <= now;
+    }
+}

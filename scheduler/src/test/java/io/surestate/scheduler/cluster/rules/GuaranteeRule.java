@@ -1,0 +1,91 @@
+package io.surestate.scheduler.cluster.rules;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Checks rule 2, that a guarantee holds, and the half of rule 6 that keeps it through a fault. */
+record GuaranteeRule(Findings findings, Model model) {
+    /** Checks that a taker which does not fit on what is free cannot preempt either. */
+    void checkAtRest(Taker taker) {
+        if (taker.kind() == Taker.Kind.MOVE) {
+            return;
+        }
+        Check check = switch (taker.kind()) {
+            case GROWTH -> Check.NO_GROWTH_CAN_RECLAIM_AT_REST;
+            case SPARE -> Check.NO_SPARE_CAN_RECLAIM_AT_REST;
+            case REPLACEMENT -> Check.NO_REPLACEMENT_CAN_RECLAIM_AT_REST;
+            default -> Check.NO_START_CAN_RECLAIM_AT_REST;
+        };
+        Trial trial = Trial.entitled(model, taker);
+        boolean holds = model.policy.deepestLevel(taker.gang()) == 0 || checkNoVictims(check, trial, true);
+        if (holds && taker.kind() == Taker.Kind.START) {
+            checkNoVictims(Check.NO_START_OUTRANKS_AT_REST, trial, false);
+        }
+    }
+
+    private boolean checkNoVictims(Check check, Trial trial, boolean reclaimsOnly) {
+        Gang gang = trial.taker.gang();
+        Protection protection = new Protection(model, gang, reclaimsOnly);
+        if (!reclaimsOnly
+                && model.gangs.stream()
+                        .noneMatch(other -> other.running()
+                                && (model.policy.preemptsByPriority(gang, other)
+                                        || model.policy.preemptsByClass(gang, other)))) {
+            return true;
+        }
+        VictimSets all = new VictimSets(trial, protection, any -> true);
+        if (all.candidates.isEmpty()) {
+            return true;
+        }
+        if (all.any().isEmpty()) {
+            findings.exercised(check);
+            return true;
+        }
+        VictimSets running = new VictimSets(trial, protection, Gang::running);
+        Optional<List<Victim>> victims = running.cheapest().or(running::any);
+        boolean holds = findings.excuses(Corner.BORROWER_DOES_NOT_RUN_YET, victims.isEmpty())
+                || findings.excuses(
+                        Corner.GROUPS_NEED_EXACT_COMBINATION,
+                        running.haveDeadEnd(running.withAllPermitted(victims.orElseThrow())));
+        findings.check(check, model, holds, () -> trial.taker + " could preempt " + victims.orElseThrow());
+        return holds;
+    }
+
+    /** Checks that the victims may be taken, and returns for what they were. A start may add what is free to its minimum size. */
+    Optional<Taker> checkPreemption(Step step, Taker taker) {
+        Gang gang = taker.gang();
+        Protection protection = new Protection(model, gang, taker.grows());
+        int level = protection.level(step.victims());
+        boolean recovered = false;
+        for (Gang other : model.gangs) {
+            if (other.running()
+                    && model.history.hasRecovered(other)
+                    && !other.uid().equals(gang.uid())) {
+                List<Victim> own = step.victims().stream()
+                        .filter(victim -> victim.gang().uid().equals(other.uid()))
+                        .toList();
+                boolean holds = protection.level(own) != Protection.NEVER;
+                recovered |= !holds;
+                if (model.coverage().level(other, Coverage.minimum(other)) > 0 || !holds) {
+                    findings.check(Check.RECOVERY_KEEPS_SENIORITY, model, holds, step::toString);
+                }
+            }
+        }
+        findings.check(Check.VICTIMS_ARE_NOT_PROTECTED, model, level != Protection.NEVER || recovered, step::toString);
+        if (level == Protection.NEVER) {
+            return Optional.empty();
+        }
+        QuotaRoom room = step.room(model);
+        int reclaiming = new Protection(model, gang, true).level(step.victims());
+        if (room.level(Held.sum(step.placed())) >= reclaiming) {
+            findings.check(Check.PREEMPTORS_STAY_WITHIN_GUARANTEE, model, true, step::toString);
+            return Optional.of(taker);
+        }
+        Taker least = taker.kind() == Taker.Kind.START ? Taker.start(gang) : taker;
+        boolean within = Trial.on(model, least, Held.nodes(step.placed()))
+                .find(step.victims(), level)
+                .isPresent();
+        findings.check(Check.PREEMPTORS_STAY_WITHIN_GUARANTEE, model, within, () -> step + " needs level " + level);
+        return Optional.of(least).filter(any -> within);
+    }
+}

@@ -1,0 +1,63 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.DeviceHealth;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.NodeSpec;
+import java.util.Collection;
+import java.util.stream.IntStream;
+
+/**
+ * A node of a scenario. Sets of nodes are masks with one {@link #bit} for each.
+ *
+ * @param part is the independent part of the cluster that has it
+ */
+record Host(int number, int rack, String model, int gpus, int part) {
+    static final int CORES = 8;
+
+    static int number(String name) {
+        return name.charAt(1) - '0';
+    }
+
+    static int mask(Collection<String> names) {
+        int mask = 0;
+        for (String name : names) {
+            mask |= 1 << number(name);
+        }
+        return mask;
+    }
+
+    static String names(int mask) {
+        return IntStream.range(0, Integer.SIZE)
+                .filter(number -> (mask >> number & 1) != 0)
+                .mapToObj(number -> "n" + number)
+                .toList()
+                .toString();
+    }
+
+    String name() {
+        return "n" + number;
+    }
+
+    int bit() {
+        return 1 << number;
+    }
+
+    /** Returns whether the empty node could hold the task. */
+    boolean holds(Amounts task) {
+        return task.gpus() <= gpus && task.cores() <= CORES && (model.equals("a") ? task.onB() : task.onA()) == 0;
+    }
+
+    NodeSpec spec() {
+        NodeSpec.Builder spec = NodeSpec.newBuilder().setMemoryBytes(64L << 30);
+        spec.addNumaBuilder().addAllCoreIds(IntStream.range(0, CORES).boxed().toList());
+        spec.addDomainsBuilder().setLevel("rack").setName("r" + rack);
+        for (int ordinal = 0; ordinal < gpus; ordinal++) {
+            spec.addDevicesBuilder()
+                    .setOrdinal(ordinal)
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setModel(model)
+                    .setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY);
+        }
+        return spec.build();
+    }
+}

@@ -1,0 +1,69 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Job;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Checks rule 5: the first part of a cluster fares the same whether or not anything happens in the second. Single use. */
+final class IndependenceRule {
+    private final Findings findings;
+    private final Scenario scenario;
+    private final Driver alone;
+    private boolean otherNodes;
+    private boolean diverged;
+
+    IndependenceRule(Findings findings, Scenario scenario) {
+        this.findings = findings;
+        this.scenario = scenario;
+        this.alone = scenario.begin(new Narrator());
+    }
+
+    /** Follows an event of the run that has both parts. */
+    void check(Scenario.Event event, Driver both) {
+        if (diverged) {
+            return;
+        }
+        if (event.part() != 1) {
+            event.action().accept(alone);
+        }
+        alone.pause();
+        String differences = Standing.differences(outcome(both), outcome(alone));
+        diverged = !differences.isEmpty();
+        if (diverged
+                && findings.excuses(
+                        Corner.PACKING_LEARNS_FROM_ALL_PARTS,
+                        otherNodes && scenario.mode().learns())) {
+            return;
+        }
+        findings.check(
+                scenario.hasOneTenant()
+                        ? Check.PARTS_OF_ONE_TENANT_ARE_INDEPENDENT
+                        : Check.PARTS_WITH_OWN_TENANTS_ARE_INDEPENDENT,
+                !diverged,
+                () -> "beside the other part against alone, " + differences + "\n" + Descriptions.of(Model.of(both))
+                        + Descriptions.run("alone", alone));
+        otherNodes |= !nodes(both).equals(nodes(alone));
+    }
+
+    private boolean isOfFirstPart(Job job) {
+        return job.getName().startsWith(scenario.parts().get(0).prefix());
+    }
+
+    private Map<String, Standing> outcome(Driver driver) {
+        return Standing.of(driver, this::isOfFirstPart);
+    }
+
+    private Map<String, List<String>> nodes(Driver driver) {
+        Map<String, List<String>> nodes = new TreeMap<>();
+        driver.state().jobs().stream()
+                .filter(entry -> isOfFirstPart(entry.job()))
+                .forEach(entry -> nodes.put(
+                        entry.job().getName(),
+                        History.allocations(driver.state(), entry).stream()
+                                .map(Allocation::getNode)
+                                .toList()));
+        return nodes;
+    }
+}

@@ -1,0 +1,128 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Checks the second half of rule 1: quotas, windows and reservations bind every taker. */
+record LimitsRule(Verdicts verdicts, Model model, Step step, Taker taker) {
+    interface Verdicts {
+        void accept(Check check, boolean holds, Supplier<String> problem);
+    }
+
+    /** @param before are the reservations from before the pass that made the plan */
+    void check(List<BackfillReservation> before) {
+        Gang gang = taker.gang();
+        Amounts taken = Held.sum(step.placed());
+        QuotaRoom room = step.room(model);
+        if (!model.policy.limits(gang).isEmpty()) {
+            Optional<String> exceeded = room.exceeded(taken);
+            report(Check.TAKERS_KEEP_LIMITS, exceeded.isEmpty(), () -> "exceeds " + exceeded.orElseThrow());
+        }
+        int open = Entitlement.outsideWindows(model, taker);
+        if (open != model.inService) {
+            report(Check.TAKERS_KEEP_OFF_WINDOWS, (nodes() & ~open) == 0, () -> "may use " + Host.names(open));
+        }
+        boolean guaranteed = step.placed().stream().anyMatch(held -> room.level(held.amounts()) > 0);
+        model.reservations.stream()
+                .filter(one -> before.stream()
+                        .anyMatch(old -> old.job().getUid().equals(one.job().getUid())
+                                && old.reserved().equals(one.reserved())
+                                && old.start().equals(one.start())))
+                .forEach(one -> checkReservation(one, guaranteed));
+        if (taker.grows() && !guaranteed) {
+            checkYielding();
+        }
+        checkReservedQuota(taken);
+        checkDomainWait(open);
+    }
+
+    private int nodes() {
+        return Held.nodes(step.placed());
+    }
+
+    private void checkReservation(BackfillReservation reservation, boolean guaranteed) {
+        Gang gang = taker.gang();
+        Optional<Gang> holder = model.gang(reservation.job().getUid()).filter(one -> one.isWaiting(model.now));
+        if (holder.isEmpty() || (guaranteed && !holder.get().tenant().equals(gang.tenant()))) {
+            return;
+        }
+        int lead = model.policy.priority(holder.get()) - model.policy.priority(gang);
+        if (lead > 0 || (lead == 0 && taker.grows())) {
+            long millis = taker.millis(model.now);
+            long predicted = taker.grows()
+                    ? gang.status().getAllocatedMillis() + model.predicted(gang) - model.now
+                    : model.predicted(gang);
+            boolean lent = gang.limit() != Gang.FOR_EVER
+                    && model.now + (reservation.tentative() ? Math.min(millis, predicted) : millis)
+                            <= reservation.start().orElse(0);
+            report(
+                    Check.TAKERS_KEEP_OFF_RESERVATIONS,
+                    lent
+                            || (nodes()
+                                            & ~Held.nodes(step.givenUp())
+                                            & Host.mask(reservation.reserved().nodes()))
+                                    == 0,
+                    () -> "takes what is reserved for " + holder.get().name());
+        }
+    }
+
+    /** A reservation says which nodes a job needs and when, so growth need not leave it any others. */
+    private void checkYielding() {
+        for (Waiter waiter : Waiter.aheadOf(model, taker.gang())) {
+            List<Gang> others = Waiter.aheadOf(model, waiter.gang()).stream()
+                    .map(Waiter::gang)
+                    .toList();
+            if (!waiter.isOld() && !waiter.holdsReservation() && !waiter.mayLackQuota(others)) {
+                report(
+                        Check.GROWTH_YIELDS,
+                        (nodes() & waiter.usableNodes()) == 0,
+                        () -> "does not yield to " + waiter.gang().name());
+            }
+        }
+    }
+
+    /** Quota is kept for certain for the one job of the highest priority, once it has waited long for its tenant's maximum alone. */
+    private void checkReservedQuota(Amounts taken) {
+        for (Waiter waiter : Waiter.aheadOf(model, taker.gang())) {
+            Gang first = waiter.gang();
+            List<Policy.Limit> limits = model.policy.limits(first);
+            if (taker.kind() != Taker.Kind.REPLACEMENT
+                    && taker.kind() != Taker.Kind.MOVE
+                    && step.victims().isEmpty()
+                    && first.tenant().equals(taker.gang().tenant())
+                    && limits.size() == 1
+                    && limits.get(0).name().startsWith("tenant")
+                    && ResourceKinds.SERVICE.in(model.state).isEmpty()
+                    && Waiter.aheadOf(model, first).isEmpty()
+                    && waiter.hasWaitedLong()
+                    && waiter.lacksQuota()
+                    && waiter.couldEverStart()) {
+                Amounts used = model.usage(limits.get(0).counts(), Set.of());
+                report(
+                        Check.TAKERS_LEAVE_RESERVED_QUOTA,
+                        limits.get(0).max().allow(used.plus(Taker.start(first).amounts()), taken),
+                        () -> "takes the quota for which " + first.name() + " waits");
+            }
+        }
+    }
+
+    private void checkDomainWait(int open) {
+        Gang gang = taker.gang();
+        if (taker.kind() == Taker.Kind.START
+                && model.now < gang.job().getCreatedMillis() + gang.spec().getDomainWaitMillis()) {
+            int fewest = new ExhaustiveFit(model, Taker.whole(gang, Taker.Kind.START, TaskGroup::getCount))
+                    .fewestRacks(open)
+                    .orElse(ExhaustiveFit.ANY_RACKS);
+            report(Check.STARTS_KEEP_DOMAIN_WAIT, step.racks() <= fewest, () -> "waits for " + fewest + " racks");
+        }
+    }
+
+    private void report(Check check, boolean holds, Supplier<String> problem) {
+        verdicts.accept(check, holds, () -> step + ", but " + problem.get());
+    }
+}

@@ -1,0 +1,105 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.Replica;
+import io.surestate.api.v1.ReplicaState;
+import io.surestate.api.v1.Service;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Decides within which level of guarantee a taker must stay to preempt some victims. */
+final class Protection {
+    static final int NEVER = Integer.MAX_VALUE;
+
+    private final Model model;
+    private final Gang taker;
+    private final boolean reclaimsOnly;
+    /** Holds the levels that a gang's first, second and further victims of a kind and group need. */
+    private final Map<String, int[]> needed = new HashMap<>();
+
+    /** @param reclaimsOnly leaves out preemption by priority and by class */
+    Protection(Model model, Gang taker, boolean reclaimsOnly) {
+        this.model = model;
+        this.taker = taker;
+        this.reclaimsOnly = reclaimsOnly;
+    }
+
+    /** Returns the lowest level that permits all of these victims together, or {@link #NEVER}. */
+    int level(List<Victim> victims) {
+        int level = 0;
+        Map<String, Integer> taken = new HashMap<>();
+        for (Victim victim : victims) {
+            String key = victim.gang().uid() + victim.kind() + victim.group().getName();
+            int[] levels = needed.computeIfAbsent(key, first -> levels(victim));
+            int count = taken.merge(key, 1, Integer::sum);
+            if (count > levels.length || (victim.kind() == Victim.Kind.PART && !leavesMinimum(victim, victims))) {
+                return NEVER;
+            }
+            level = Math.max(level, levels[count - 1]);
+        }
+        return level <= model.policy.deepestLevel(taker) && keepsMinReady(model, victims) ? level : NEVER;
+    }
+
+    private static boolean leavesMinimum(Victim part, List<Victim> victims) {
+        return Victim.leaveMinimum(
+                part.gang(),
+                victims.stream()
+                        .filter(other -> other.kind() == Victim.Kind.PART
+                                && other.gang().uid().equals(part.gang().uid()))
+                        .toList());
+    }
+
+    private int[] levels(Victim victim) {
+        Gang gang = victim.gang();
+        if (victim.kind() != Victim.Kind.SPARE && isTooYoung(model, gang)) {
+            return new int[0];
+        }
+        List<List<Held>> parts = switch (victim.kind()) {
+            case SPARE -> gang.spares(victim.group()).stream().map(List::of).toList();
+            case PART -> Coverage.further(gang, victim.group());
+            case WHOLE -> List.of(Coverage.minimum(gang));
+        };
+        return parts.stream()
+                .mapToInt(part -> level(gang, model.coverage().level(gang, part)))
+                .sorted()
+                .toArray();
+    }
+
+    static boolean isTooYoung(Model model, Gang gang) {
+        return model.now < gang.status().getAllocatedMillis() + model.policy.minRunMillis(gang);
+    }
+
+    private int level(Gang victim, int covered) {
+        Policy policy = model.policy;
+        if (!reclaimsOnly && policy.preemptsByClass(taker, victim)) {
+            return 0;
+        }
+        if (policy.isPreemptible(taker)) {
+            return NEVER;
+        }
+        if (victim.tenant().equals(taker.tenant())) {
+            return !reclaimsOnly && policy.preemptsByPriority(taker, victim) ? covered : NEVER;
+        }
+        int common = policy.commonDepth(taker, victim);
+        return covered <= common ? common + 1 : NEVER;
+    }
+
+    static boolean keepsMinReady(Model model, List<Victim> victims) {
+        for (Service service : ResourceKinds.SERVICE.in(model.state).values()) {
+            List<String> ready = service.getStatus().getReplicasList().stream()
+                    .filter(replica -> replica.getState() == ReplicaState.REPLICA_STATE_READY)
+                    .map(Replica::getJobUid)
+                    .filter(uid -> model.gang(uid).filter(Gang::running).isPresent())
+                    .toList();
+            long stopped = victims.stream()
+                    .filter(victim -> victim.kind() == Victim.Kind.WHOLE
+                            && ready.contains(victim.gang().uid()))
+                    .count();
+            if (stopped > 0 && ready.size() - stopped < service.getMinReady()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

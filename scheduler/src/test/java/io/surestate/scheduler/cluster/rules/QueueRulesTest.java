@@ -1,0 +1,80 @@
+package io.surestate.scheduler.cluster.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks the seven rules of the queue on small random clusters, against exhaustive search. {@code -Drules.seeds=100000} makes a long
+ * run, and {@code -Drules.first=17 -Drules.seeds=1} repeats one cluster.
+ */
+class QueueRulesTest {
+    private static final int SEEDS_DEFAULT = 400;
+
+    @Test
+    void theRulesHoldOnRandomClusters() {
+        long first = Long.getLong("rules.first", 1);
+        int seeds = Integer.getInteger("rules.seeds", SEEDS_DEFAULT);
+        Findings findings = new Findings();
+        for (long seed = first; seed < first + seeds; seed++) {
+            findings.begin(seed);
+            check(new Dice(seed), findings);
+        }
+        System.out.println(findings.examples() + "\n\n" + findings.summary());
+        assertThat(findings.violated())
+                .as("violated checks, of which the output has examples")
+                .isEmpty();
+        if (seeds >= SEEDS_DEFAULT) {
+            assertThat(findings.unexercised())
+                    .as("checks that had nothing to judge")
+                    .isEmpty();
+        }
+    }
+
+    private static void check(Dice dice, Findings findings) {
+        Scenario scenario = new ScenarioGenerator(dice).generate();
+        Driver driver = scenario.begin(new Judge(findings));
+        try {
+            play(scenario, driver, findings);
+            probe(scenario, driver, dice, findings);
+            findings.check(Check.PLANS_ARE_COMMITTED_AND_END, true, () -> "");
+        } catch (RuntimeException failure) {
+            findings.check(
+                    Check.PLANS_ARE_COMMITTED_AND_END,
+                    Model.of(driver),
+                    false,
+                    () -> failure + " at "
+                            + Stream.of(failure.getStackTrace()).limit(8).toList());
+        }
+    }
+
+    private static void play(Scenario scenario, Driver driver, Findings findings) {
+        Optional<IndependenceRule> independence =
+                scenario.parts().size() > 1 ? Optional.of(new IndependenceRule(findings, scenario)) : Optional.empty();
+        for (Scenario.Event event : scenario.events()) {
+            event.action().accept(driver);
+            driver.pause();
+            independence.ifPresent(rule -> rule.check(event, driver));
+        }
+    }
+
+    /** These checks cost as much as the whole scenario, so each cluster gets only some of them. */
+    private static void probe(Scenario scenario, Driver driver, Dice dice, Findings findings) {
+        SameWorkRule sameWork = new SameWorkRule(findings, driver, scenario.jobs(), dice);
+        if (dice.percent(35)) {
+            sameWork.checkArray();
+        } else if (dice.percent(40)) {
+            sameWork.checkOrderOfGroups();
+        } else {
+            sameWork.checkLostNode();
+        }
+        ReasonRule reasons = new ReasonRule(findings, driver, dice);
+        if (dice.percent(40)) {
+            reasons.checkNewJob(scenario.jobs().next());
+        } else {
+            reasons.checkWaitingJob();
+        }
+    }
+}

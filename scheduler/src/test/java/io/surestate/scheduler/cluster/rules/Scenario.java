@@ -1,0 +1,67 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.AcceleratorModel;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.PutTenant;
+import io.surestate.log.v1.SetAccelerator;
+import io.surestate.log.v1.SetQueueSettings;
+import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A random cluster with all that happens to it.
+ *
+ * @param parts are one for the whole cluster, or two that share no node
+ * @param jobs makes further jobs of the first part
+ */
+record Scenario(
+        List<Host> hosts,
+        List<Part> parts,
+        QueueSettings settings,
+        Driver.Mode mode,
+        List<Event> events,
+        JobGenerator jobs) {
+    /** The part is -1 if the event concerns all. */
+    record Event(int part, Consumer<Driver> action) {}
+
+    boolean hasOneTenant() {
+        return parts.size() > 1 && parts.get(0).submitters().equals(parts.get(1).submitters());
+    }
+
+    /** Returns the cluster before the first event. */
+    Driver begin(Observer observer) {
+        VirtualCluster cluster = VirtualCluster.empty();
+        cluster.advance(TestCluster.START);
+        hosts.forEach(host -> cluster.register(host.name(), host.spec()));
+        for (String model : List.of("a", "b")) {
+            cluster.apply(Envelope.newBuilder()
+                    .setSetAccelerator(SetAccelerator.newBuilder()
+                            .setAccelerator(AcceleratorModel.newBuilder()
+                                    .setModel(model)
+                                    .addClasses(model))));
+        }
+        if (settings.getSerializedSize() > 0) {
+            cluster.apply(Envelope.newBuilder()
+                    .setSetQueueSettings(SetQueueSettings.newBuilder().setSettings(settings)));
+        }
+        PutResources.Builder classes = PutResources.newBuilder();
+        for (Part part : parts) {
+            part.tenants()
+                    .forEach(tenant -> cluster.apply(Envelope.newBuilder()
+                            .setPutTenant(
+                                    PutTenant.newBuilder().setTenant(tenant).setCreate(true))));
+            part.classes()
+                    .forEach(one ->
+                            classes.addResources(ResourceKinds.JOB_CLASS.wrap(ResourceKinds.JOB_CLASS.admit(one))));
+        }
+        if (classes.getResourcesCount() > 0) {
+            cluster.apply(Envelope.newBuilder().setPutResources(classes));
+        }
+        return new Driver(hosts, cluster, mode, observer);
+    }
+}

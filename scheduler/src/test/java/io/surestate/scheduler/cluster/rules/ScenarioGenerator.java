@@ -1,0 +1,82 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.api.v1.TenantUpdate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Generates the nodes and parts of a cluster. */
+record ScenarioGenerator(Dice dice) {
+    Scenario generate() {
+        boolean split = dice.percent(30);
+        boolean byModel = split && dice.percent(40);
+        boolean oneTenant = split && dice.percent(35);
+        boolean partitioned = (split && !byModel) || dice.percent(30);
+        List<Host> hosts = hosts(split, byModel);
+        List<Part> parts = new ArrayList<>();
+        for (int number = 0; number < (split ? 2 : 1); number++) {
+            parts.add(part(hosts, number, byModel, oneTenant, partitioned));
+        }
+        List<EventGenerator> generators = IntStream.range(0, parts.size())
+                .mapToObj(number -> new EventGenerator(dice, parts.get(number), number, oneTenant))
+                .toList();
+        List<Scenario.Event> events = new ArrayList<>();
+        int count = dice.between(8, 30) + (split ? 8 : 0);
+        while (events.size() < count) {
+            events.add(dice.of(generators).next());
+        }
+        Driver.Mode mode = new Driver.Mode(dice.percent(30), dice.percent(4));
+        return new Scenario(hosts, parts, settings(), mode, events, generators.get(0).jobs);
+    }
+
+    private QueueSettings settings() {
+        return dice.percent(15)
+                ? QueueSettings.newBuilder()
+                        .setMinRunMillis(dice.of(5, 60, 600) * 1_000L)
+                        .build()
+                : QueueSettings.getDefaultInstance();
+    }
+
+    private List<Host> hosts(boolean split, boolean byModel) {
+        int count = dice.between(split ? 4 : 3, 8);
+        int firstOfSecondPart = split ? dice.between(2, count - 2) : count;
+        int rackSize = dice.of(2, 2, 3, 4, 8);
+        int ofModelB = dice.rate(25);
+        int small = dice.rate(15);
+        List<Host> hosts = new ArrayList<>();
+        for (int number = 0; number < count; number++) {
+            int part = number < firstOfSecondPart ? 0 : 1;
+            boolean isB = byModel ? part == 1 : dice.percent(ofModelB);
+            hosts.add(new Host(number, number / rackSize, isB ? "b" : "a", dice.percent(small) ? 2 : 4, part));
+        }
+        return hosts;
+    }
+
+    private Part part(List<Host> all, int number, boolean byModel, boolean oneTenant, boolean partitioned) {
+        String prefix = number == 0 ? "j" : "k";
+        List<Host> hosts = all.stream().filter(host -> host.part() == number).toList();
+        PolicyGenerator policy = new PolicyGenerator(dice, prefix, hosts);
+        List<TenantUpdate> tenants;
+        List<String> submitters = new ArrayList<>();
+        if (oneTenant) {
+            TenantUpdate.Builder lab =
+                    TenantUpdate.newBuilder().setName("lab").setPreemptLowerPriority(dice.percent(50));
+            tenants = number == 0 ? List.of(lab.build()) : List.of();
+            submitters.add("lab");
+        } else {
+            tenants = policy.tenants();
+            tenants.forEach(tenant -> submitters.add(tenant.getName()));
+            if (dice.percent(60)) {
+                submitters.add(prefix + "guest");
+            }
+        }
+        return new Part(
+                prefix,
+                hosts,
+                byModel ? hosts.get(0).model() : "",
+                tenants,
+                submitters,
+                policy.classes(partitioned, !oneTenant));
+    }
+}

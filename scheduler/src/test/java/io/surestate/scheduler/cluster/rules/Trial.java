@@ -1,0 +1,106 @@
+package io.surestate.scheduler.cluster.rules;
+
+import io.surestate.api.v1.TaskGroup;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Tests whether a taker fits once some allocations are gone. */
+final class Trial {
+    final Model model;
+    final Taker taker;
+
+    private final ExhaustiveFit fit;
+    private final IntUnaryOperator nodesAtLevel;
+    private final List<Gang> reservedQuota;
+    private final int racksMax;
+
+    private Trial(Model model, Taker taker, IntUnaryOperator nodesAtLevel, List<Gang> reservedQuota, int racksMax) {
+        this.model = model;
+        this.taker = taker;
+        this.fit = new ExhaustiveFit(model, taker);
+        this.nodesAtLevel = nodesAtLevel;
+        this.reservedQuota = reservedQuota;
+        this.racksMax = racksMax;
+    }
+
+    /** Returns a trial on what the taker may use for certain. */
+    static Trial entitled(Model model, Taker taker) {
+        Entitlement entitlement = new Entitlement(model, taker);
+        int[] nodes = IntStream.rangeClosed(0, model.policy.deepestLevel(taker.gang()))
+                .map(entitlement::nodes)
+                .toArray();
+        return new Trial(model, taker, level -> nodes[level], entitlement.reservedQuota, entitlement.racksMax);
+    }
+
+    /** Returns a trial on these nodes, in which no other job comes first. */
+    static Trial on(Model model, Taker taker, int nodes) {
+        return new Trial(model, taker, level -> nodes, List.of(), ExhaustiveFit.ANY_RACKS);
+    }
+
+    /** Returns this trial with further nodes from some level on. */
+    Trial alsoOn(int nodes, int fromLevel) {
+        return new Trial(
+                model,
+                taker,
+                level -> nodesAtLevel.applyAsInt(level) | (level >= fromLevel ? nodes : 0),
+                reservedQuota,
+                racksMax);
+    }
+
+    Trial onRacks(int racks) {
+        return new Trial(model, taker, nodesAtLevel, reservedQuota, Math.min(racks, racksMax));
+    }
+
+    /** Returns a placement that stays within a guarantee of at least this level. */
+    Optional<List<Host>> find(List<Victim> victims, int level) {
+        return find(fit, victims, level);
+    }
+
+    /** Returns whether one group, or all but one, can be placed so that the rest no longer fits. */
+    boolean hasDeadEnd(List<Victim> victims, int level) {
+        for (TaskGroup group : taker.gang().spec().getGroupsList()) {
+            Map<Boolean, List<Slot>> own =
+                    taker.slots().stream().collect(Collectors.partitioningBy(slot -> slot.isIn(group)));
+            List<Slot> its = Objects.requireNonNull(own.get(true));
+            List<Slot> others = Objects.requireNonNull(own.get(false));
+            if (!its.isEmpty()
+                    && !others.isEmpty()
+                    && (hasDeadEnd(its, others, victims, level) || hasDeadEnd(others, its, victims, level))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasDeadEnd(List<Slot> first, List<Slot> rest, List<Victim> victims, int level) {
+        List<Slot> slots = Stream.concat(first.stream(), rest.stream()).toList();
+        Taker ordered = new Taker(taker.gang(), taker.kind(), slots, taker.givenUp());
+        return find(new ExhaustiveFit(model, ordered).seekingDeadEnd(first.size()), victims, level)
+                .isPresent();
+    }
+
+    private Optional<List<Host>> find(ExhaustiveFit search, List<Victim> victims, int level) {
+        Set<String> gone = Victim.ids(victims);
+        taker.givenUp().forEach(held -> gone.add(held.id()));
+        QuotaRoom room = new QuotaRoom(model, taker.gang(), gone, reservedQuota);
+        Optional<List<Host>> found = Optional.empty();
+        for (int at = level; at <= model.policy.deepestLevel(taker.gang()) && found.isEmpty(); at++) {
+            int least = at;
+            if (at == level || nodesAtLevel.applyAsInt(at) != nodesAtLevel.applyAsInt(at - 1)) {
+                found = search.find(
+                        gone::contains,
+                        nodesAtLevel.applyAsInt(at),
+                        racksMax,
+                        taken -> room.allows(taken) && room.level(taken) >= least);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,55 @@
+package io.surestate.scheduler.cluster.rules;
+
+import java.util.List;
+import java.util.Set;
+
+/** A job in the queue, as one that may keep others off nodes or quota. */
+record Waiter(Model model, Gang gang) {
+    /** Returns the waiting jobs that have at least the priority of this other job. */
+    static List<Waiter> aheadOf(Model model, Gang other) {
+        return model.waiting().stream()
+                .filter(gang ->
+                        !gang.uid().equals(other.uid()) && model.policy.priority(gang) >= model.policy.priority(other))
+                .map(gang -> new Waiter(model, gang))
+                .toList();
+    }
+
+    /** Returns the nodes that it could use now if they were empty, or none if it would not fit even then. */
+    int usableNodes() {
+        ExhaustiveFit fit = new ExhaustiveFit(model, Taker.start(gang));
+        int open = model.inService & ~model.policy.closedNodes(gang, model.now, gang.limit());
+        return fit.fitsIfEmpty(open) ? fit.eligibleNodes() & open : 0;
+    }
+
+    boolean couldEverStart() {
+        Amounts request = Taker.start(gang).amounts();
+        return model.policy.limits(gang).stream().allMatch(limit -> limit.max().allow(Amounts.ZERO, request))
+                && new ExhaustiveFit(model, Taker.start(gang)).fitsIfEmpty(model.inService);
+    }
+
+    /** Returns whether it lacks quota wherever it is placed. */
+    boolean lacksQuota() {
+        return !new QuotaRoom(model, gang, Set.of(), List.of())
+                .allows(Taker.start(gang).amounts());
+    }
+
+    /** Returns whether it lacks quota in some placement, beside what is kept for these jobs. */
+    boolean mayLackQuota(List<Gang> reserved) {
+        return !new QuotaRoom(model, gang, Set.of(), reserved)
+                .allows(Taker.start(gang).amounts().atMost());
+    }
+
+    boolean holdsReservation() {
+        return model.reservations.stream().anyMatch(one -> one.job().getUid().equals(gang.uid()));
+    }
+
+    /** Returns whether {@code reserveAfter} has passed since its submission. */
+    boolean isOld() {
+        return gang.job().getCreatedMillis() + model.policy.reserveAfterMillis() <= model.now;
+    }
+
+    /** Returns whether {@code reserveAfter} has passed since it last entered the queue. */
+    boolean hasWaitedLong() {
+        return model.history.eligibleMillis(gang) + model.policy.reserveAfterMillis() <= model.now;
+    }
+}
