@@ -54,6 +54,15 @@ record GuaranteeRule(Findings findings, Model model) {
     /** Checks that the victims may be taken, and returns for what they were. A start may add what is free to its minimum size. */
     Optional<Taker> checkPreemption(Step step, Taker taker) {
         Gang gang = taker.gang();
+        for (Victim victim : step.victims()) {
+            if (victim.kind() != Victim.Kind.SPARE && model.policy.minRunMillis(victim.gang()) > 0) {
+                boolean young = Protection.isTooYoung(model, victim.gang());
+                findings.check(Check.VICTIMS_HAVE_RUN_THEIR_MINIMUM, model, !young, step::toString);
+                if (young) {
+                    return Optional.empty();
+                }
+            }
+        }
         Protection protection = new Protection(model, gang, taker.grows());
         int level = protection.level(step.victims());
         boolean recovered = false;

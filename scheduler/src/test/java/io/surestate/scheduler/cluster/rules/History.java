@@ -113,8 +113,9 @@ final class History {
         return jobs.computeIfAbsent(uid, first -> new OfJob());
     }
 
-    long place(Allocation allocation) {
-        return of(allocation.getTask().getJobUid()).places.getOrDefault(key(allocation), 0L);
+    /** Returns the place of a task or a spare in the order of seniority, or 0 if it has none. */
+    long place(String uid, Slot slot) {
+        return of(uid).places.getOrDefault(slot.group().getName() + "/" + slot.index(), 0L);
     }
 
     /** Returns when the job last began to run, or 0. */

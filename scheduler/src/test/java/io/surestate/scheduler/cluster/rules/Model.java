@@ -60,7 +60,7 @@ final class Model {
                             one.getId(),
                             slot,
                             driver.hosts.get(Host.number(one.getNode())),
-                            driver.history.place(one)));
+                            driver.history.place(entry.job().getUid(), slot)));
                 }
                 gangs.add(gang(entry, held, entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING));
             }

@@ -22,10 +22,9 @@ class QueueRulesTest {
             findings.begin(seed);
             check(new Dice(seed), findings);
         }
-        System.out.println(findings.examples() + "\n\n" + findings.summary());
-        assertThat(findings.violated())
-                .as("violated checks, of which the output has examples")
-                .isEmpty();
+        String report = findings.examples() + "\n\n" + findings.summary();
+        System.out.println(report);
+        assertThat(findings.violated()).withFailMessage(() -> report).isEmpty();
         if (seeds >= SEEDS_DEFAULT) {
             assertThat(findings.unexercised())
                     .as("checks that had nothing to judge")

@@ -34,7 +34,9 @@ record Step(Optional<Taker> taker, List<Held> placed, List<Held> givenUp, List<V
         long place = model.newestPlace();
         for (Placement one : planned.getPlacementsList()) {
             Slot slot = new Slot(gang.group(one.getGroup()), one.getIndex());
-            placed.add(new Held("planned-" + ++place, slot, model.hosts.get(Host.number(one.getNode())), place));
+            long kept = gang.running() && planned.getMove().isEmpty() ? 0 : model.history.place(gang.uid(), slot);
+            Host host = model.hosts.get(Host.number(one.getNode()));
+            placed.add(new Held(gang.uid() + slot, slot, host, kept == 0 ? ++place : kept));
         }
         Taker.Kind kind = kind(gang, planned, placed);
         List<Held> givenUp = gang.held().stream()
