@@ -9,6 +9,7 @@ import java.util.stream.Stream;
  * comes first. Apply reads this, so a level never changes.
  */
 public enum SettingLevel {
+    MIN_RUN_TIME("min_run_millis", "minRunTime", 13),
     MAX_DOMAIN_WAIT("max_domain_wait_millis", "maxDomainWait", 13),
     SLURM_EDITION("slurm_edition", "slurmEdition", 12),
     DOMAIN_WAIT("domain_wait_millis", "domainWait", 12),

@@ -22,6 +22,9 @@ public final class StoredQueueSettings {
         if (object.hasMaxDomainWaitMillis()) {
             row.setMaxDomainWaitMillis(object.getMaxDomainWaitMillis());
         }
+        if (object.getMinRunMillis() != 0) {
+            row.setMinRunMillis(object.getMinRunMillis());
+        }
         if (object.hasSlurmEdition()) {
             row.setSlurmEdition(object.getSlurmEdition());
         }

@@ -19,6 +19,9 @@ public interface SchedulingLimits {
 
     long DOMAIN_WAIT_MILLIS_MAX = 365 * 86_400_000L;
 
+    /** This is the longest minimum run time of the cluster or of a class. */
+    long MIN_RUN_MILLIS_MAX = 365 * 86_400_000L;
+
     /** A job that states only {@code maxDomains} waits this long, which is Slurm's default for {@code max_switch_wait}. */
     long DOMAIN_WAIT_MILLIS_DEFAULT = 300_000;
 

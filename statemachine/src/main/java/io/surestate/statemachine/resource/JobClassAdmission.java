@@ -9,6 +9,7 @@ import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.field.MinRunTimes;
 import io.surestate.api.limits.JobClassLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClassLimits;
@@ -36,6 +37,7 @@ final class JobClassAdmission {
         each("preemptedBy", given.getPreemptedByList(), JobClassAdmission::className);
         timeLimits(given);
         require(DomainWaits.problem(given.getDomainWaitMillis()));
+        require(MinRunTimes.problem(given.getMinRunMillis()));
         require(Ranges.problem("defaultMemoryPerCpu", given.getDefaultMemoryPerCpuBytes(), 0, 1L << 50));
         require(Ranges.problem(
                 "priority",

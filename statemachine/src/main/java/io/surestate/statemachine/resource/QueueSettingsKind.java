@@ -2,6 +2,7 @@ package io.surestate.statemachine.resource;
 
 import io.surestate.api.Ranges;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.field.MinRunTimes;
 import io.surestate.api.field.SettingLevel;
 import io.surestate.api.field.StoredQueueSettings;
 import io.surestate.api.limits.SchedulingLimits;
@@ -46,6 +47,7 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         require(DomainWaits.problem(requested.getDomainWaitMillis()));
         require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
+        require(MinRunTimes.problem(requested.getMinRunMillis()));
         return object(StoredQueueSettings.of(requested));
     }
 
@@ -101,6 +103,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         }
         if (row.hasMaxDomainWaitMillis()) {
             object.setMaxDomainWaitMillis(row.getMaxDomainWaitMillis());
+        }
+        if (row.getMinRunMillis() != 0) {
+            object.setMinRunMillis(row.getMinRunMillis());
         }
         if (row.hasSlurmEdition()) {
             object.setSlurmEdition(row.getSlurmEdition());

@@ -1,10 +1,12 @@
 package io.surestate.statemachine.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.surestate.api.field.SettingLevel;
 import io.surestate.api.v1.ClusterQueueSettings;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.QueueSettings;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -34,5 +36,23 @@ class SettingLevelTest {
                 ClusterQueueSettings.newBuilder().setMaxDomainWaitMillis(0).build());
         assertThat(admitted.hasMaxDomainWaitMillis()).isTrue();
         assertThat(ResourceKinds.QUEUE_SETTINGS.levelOf(admitted)).isEqualTo(13);
+    }
+
+    @Test
+    void aMinimumRunTimeNeedsItsLevelAndAClassKeepsItsZero() {
+        ClusterQueueSettings settings = ResourceKinds.QUEUE_SETTINGS.admit(
+                ClusterQueueSettings.newBuilder().setMinRunMillis(60_000).build());
+        JobClass jobClass = ResourceKinds.JOB_CLASS.admit(
+                JobClass.newBuilder().setName("scavenge").setMinRunMillis(0).build());
+
+        assertThat(settings.getMinRunMillis()).isEqualTo(60_000);
+        assertThat(ResourceKinds.QUEUE_SETTINGS.levelOf(settings)).isEqualTo(13);
+        assertThat(ResourceKinds.JOB_CLASS.levelOf(jobClass)).isEqualTo(13);
+        assertThatThrownBy(() -> ResourceKinds.QUEUE_SETTINGS.admit(
+                        settings.toBuilder().setMinRunMillis(-1).build()))
+                .hasMessageContaining("minRunTime");
+        assertThatThrownBy(() -> ResourceKinds.JOB_CLASS.admit(
+                        jobClass.toBuilder().setMinRunMillis(Long.MAX_VALUE).build()))
+                .hasMessageContaining("minRunTime");
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.field.MinRunTimes;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.AutoSizes;
@@ -67,6 +68,7 @@ final class PolicyAdmission {
         setting("halfLife", requested.getHalfLifeMillis());
         Problems.require(DomainWaits.problem(requested.getDomainWaitMillis()));
         Problems.require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
+        Problems.require(MinRunTimes.problem(requested.getMinRunMillis()));
         if (requested.hasSlurmEdition()) {
             Problems.range("slurmEdition", requested.getSlurmEdition(), SlurmEditions.FIRST, SlurmEditions.NEWEST);
         }
