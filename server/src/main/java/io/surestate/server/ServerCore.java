@@ -135,7 +135,8 @@ public final class ServerCore {
                 jobsToSchedule,
                 counters,
                 at.historyReader(),
-                agents.telemetry());
+                agents.telemetry(),
+                at.memory().liveState());
         migration = new MigrationLoop(
                 leading, DefaultScheduler.probing(), scheduling, agents.telemetry(), at.migrationWorker());
         controllers = new ControllerManager(

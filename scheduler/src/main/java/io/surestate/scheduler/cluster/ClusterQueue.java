@@ -266,6 +266,7 @@ public final class ClusterQueue {
     }
 
     private void finished(Job job) {
+        pending.finished(job.getUid());
         backoff.forget(job.getUid());
         growth.delays().forget(job.getUid());
         if (options.learns()) {

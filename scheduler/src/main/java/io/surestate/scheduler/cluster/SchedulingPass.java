@@ -21,6 +21,7 @@ import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -199,6 +200,11 @@ final class SchedulingPass implements Capacity {
                 .ifPresent(entry -> moved.merge(entry.job().getSpec().getJobClass(), 1, Integer::sum));
         placements += placement.getPlacementsCount();
         full = planned.size() >= GANGS_PER_PLAN_MAX
+                || NextElements.follow(
+                        tracker.state(),
+                        parts.pending().of(job).job(),
+                        plannedUids::contains,
+                        now - tracker.state().meta().getWallOffsetMillis())
                 || reservations.isPartlyLent(job, placement)
                 || tracker.imex().endsPlan(tracker.state(), placement, planned.size());
     }

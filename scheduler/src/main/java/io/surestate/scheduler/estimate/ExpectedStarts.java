@@ -25,7 +25,7 @@ public final class ExpectedStarts {
      * @param nodes where the simulation started the job
      */
     public record Start(long time, StartBasis basis, List<End> after, List<String> nodes) {
-        static final Start UNKNOWN = new Start(0, StartBasis.START_BASIS_UNSPECIFIED, List.of(), List.of());
+        public static final Start UNKNOWN = new Start(0, StartBasis.START_BASIS_UNSPECIFIED, List.of(), List.of());
     }
 
     /** The expected end or preemption of a job. */

@@ -245,13 +245,15 @@ public final class TestCluster {
     }
 
     private long endOf(Job job) {
-        return job.getStatus().getAllocatedMillis() + runTimes.getOrDefault(job.getName(), Long.MAX_VALUE / 2);
+        String name = job.hasElement() ? job.getElement().getArrayName() : job.getName();
+        return job.getStatus().getAllocatedMillis() + runTimes.getOrDefault(name, Long.MAX_VALUE / 2);
     }
 
     public List<Job> running() {
         return state().jobs().stream()
                 .map(JobEntry::job)
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
+                .filter(job -> !job.getStatus().hasArray())
                 .toList();
     }
 

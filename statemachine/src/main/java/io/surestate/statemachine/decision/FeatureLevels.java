@@ -285,6 +285,18 @@ public final class FeatureLevels {
     /** The cluster can limit every wait for few domains. */
     public static final int MAX_DOMAIN_WAIT = SettingLevel.MAX_DOMAIN_WAIT.level();
 
+    /** A task keeps its place in its tenant's guarantee through restarts in place and migrations. */
+    public static final int SENIORITY = 13;
+
+    /** A job that runs can be nominated for further tasks and spares. */
+    public static final int NOMINATED_GROWTH = 13;
+
+    /** A job that waits with nominations can be placed elsewhere instead. */
+    public static final int SUPERSEDED_NOMINATIONS = 13;
+
+    /** Apply creates the next elements of an array before another job can take their turn, and they wait from its submission. */
+    public static final int NEXT_ELEMENTS = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

@@ -85,6 +85,7 @@ public final class ElasticMembership {
         edit.commit();
         txn.add(new Change.TaskArchived(over));
         return txn.put(Tasks.pending(over.getJobUid(), over.getGroup(), over.getIndex(), attempt)
+                .setSeniority(Seniorities.of(txn, over))
                 .setReason(reason));
     }
 

@@ -60,17 +60,19 @@ public final class GangEnd {
     void nextAttempt(StateTransaction txn, JobEntry entry, long notBeforeMillis) {
         Job job = entry.job();
         int attempt = job.getStatus().getAttempt() + 1;
+        boolean nominatedSlots = !HeldJobs.blocksRestart(txn, job)
+                && !txn.state().nominatedFor(job.getUid()).isEmpty();
         for (Task task : entry.tasks()) {
             if (task.getState() != TaskState.TASK_STATE_PENDING) {
                 txn.add(new Change.TaskArchived(task));
             }
-            txn.put(LateSuccess.remember(
-                    txn, entry, task, Tasks.pending(job.getUid(), task.getGroup(), task.getIndex(), attempt)));
+            Task.Builder next = Tasks.pending(job.getUid(), task.getGroup(), task.getIndex(), attempt)
+                    .setSeniority(nominatedSlots ? Seniorities.of(txn, task) : "");
+            txn.put(LateSuccess.remember(txn, entry, task, next));
         }
         if (HeldJobs.blocksRestart(txn, job)) {
             JobAllocations.release(txn, job.getUid(), "the job is held");
         }
-        boolean nominatedSlots = !txn.state().nominatedFor(job.getUid()).isEmpty();
         if (!nominatedSlots) {
             JobAllocations.releaseSpares(txn, job.getUid(), "the gang starts again elsewhere");
         }

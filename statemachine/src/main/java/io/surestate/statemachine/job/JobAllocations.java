@@ -47,10 +47,12 @@ public final class JobAllocations {
                         .isEmpty();
     }
 
-    /** Makes the job wait for its nominated allocations. */
+    /** Makes the job wait for its nominated allocations. One that runs goes on meanwhile. */
     public static void nominate(StateTransaction txn, Job job, List<Allocation> allocations) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.transition(JobTransition.NOMINATE).setReason(StoredText.WAITS_FOR_RELEASE.in(txn));
+        if (!runs(job)) {
+            edit.transition(JobTransition.NOMINATE).setReason(StoredText.WAITS_FOR_RELEASE.in(txn));
+        }
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_NOMINATED,
                 Words.counted(allocations.size(), StoredText.ALLOCATION.in(txn)) + onNodes(allocations));
@@ -96,6 +98,7 @@ public final class JobAllocations {
             NamedPorts.atJoin(txn, entry.job(), allocations);
         } else {
             NamedPorts.atStart(txn, entry.job(), allocations);
+            Seniorities.forget(txn, entry.job().getUid());
         }
         JobEdit edit = new JobEdit(txn, entry.job());
         if (!grows) {
@@ -199,19 +202,27 @@ public final class JobAllocations {
         }
     }
 
-    /** Withdraws the nomination and requeues the job, at once or when this attempt's tasks have ended. */
+    /** Withdraws the nomination and requeues the job, at once or when this attempt's tasks have ended. A job that runs only does not grow. */
     public static void withdraw(StateTransaction txn, String uid, String reason) {
         release(txn, uid, reason);
         JobEntry entry = txn.state().job(uid).orElseThrow();
         JobEdit edit = new JobEdit(txn, entry.job());
         if (JobTransition.WITHDRAW.isAllowedFor(entry.job())) {
             releaseSpares(txn, uid, reason);
+            Seniorities.forget(txn, uid);
             edit.transition(JobTransition.WITHDRAW).setReason("");
         } else if (JobTransition.DROP_ALLOCATIONS.isAllowedFor(entry.job())) {
             edit.transition(JobTransition.DROP_ALLOCATIONS);
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, Tasks.cut(reason));
         edit.commit();
+    }
+
+    /** Withdraws the nominations of a job that runs, if it has any. */
+    static void withdrawGrowth(StateTransaction txn, String uid, String reason) {
+        if (txn.state().job(uid).orElseThrow().awaitsGrowth()) {
+            withdraw(txn, uid, reason);
+        }
     }
 
     /** Releases the allocations without changing the job. */

@@ -58,7 +58,7 @@ public final class JobArrays {
         List<Integer> created = new ArrayList<>();
         ElementIds ids = new ElementIds(txn, array);
         for (int index : indices) {
-            Job element = element(array, all, index).build();
+            Job element = withWaitOf(txn, array, element(array, all, index));
             if (created.size() < freeSlots(array)
                     && queued.contains(index)
                     && SubmitJobHandler.refusal(txn, element).isEmpty()) {
@@ -74,6 +74,18 @@ public final class JobArrays {
                 .setQueued(queued.minus(IndexSet.of(created.stream().mapToInt(Integer::intValue)))
                         .toString());
         edit.commit();
+    }
+
+    /** An element has waited as long as a job that was submitted with its array. Under {@code maxRunning}, it was not eligible. */
+    private static Job withWaitOf(StateTransaction txn, Job array, Job.Builder element) {
+        if (txn.hasLevel(FeatureLevels.NEXT_ELEMENTS)) {
+            element.getElementBuilder().setArrayCreatedMillis(array.getCreatedMillis());
+            if (array.getSpec().getArray().getMaxRunning() == 0) {
+                element.getStatusBuilder()
+                        .setEligibleClusterMillis(array.getStatus().getEligibleClusterMillis());
+            }
+        }
+        return element.build();
     }
 
     static Job.Builder element(Job array, IndexSet all, int index) {
@@ -175,6 +187,7 @@ public final class JobArrays {
         if (txn.hasLevel(FeatureLevels.ELEMENT_CHANGES)) {
             ArrayThrottle.settle(txn);
         }
+        NextElements.settle(txn);
     }
 
     private static boolean isFirstToStart(StateTransaction txn, Job job) {

@@ -17,6 +17,8 @@ import io.surestate.api.v1.Termination;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.List;
 import java.util.Optional;
 
@@ -129,6 +131,7 @@ public final class JobEdit {
 
     /** Writes the job to the transaction. */
     public Job commit() {
+        withdrawOutdatedGrowth();
         if (txn.hasLevel(FeatureLevels.DOMAIN_WAIT) && GroupSize.places(job.getSpec()) > 1) {
             recordEligibility();
         }
@@ -141,9 +144,25 @@ public final class JobEdit {
         return done;
     }
 
-    /** A nominated job keeps its time, so that it does not wait anew if the nomination is withdrawn. */
+    /** Nominations for growth suit only the gang that was planned for, and must not pass for those of its next attempt. */
+    private void withdrawOutdatedGrowth() {
+        Optional<JobEntry> before = txn.state().job(job.getUid()).filter(JobEntry::awaitsGrowth);
+        if (before.isPresent()) {
+            boolean stops = JobState.of(status()) != JobState.RUNNING;
+            if (stops || before.get().job().getGeneration() != job.getGeneration()) {
+                String reason = stops ? "the gang stops" : "the gang has changed";
+                JobAllocations.release(txn, job.getUid(), reason);
+                event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, reason);
+            }
+        }
+    }
+
+    /** A nominated job keeps its time, so that it does not wait anew if the nomination is withdrawn. An array has a time for its elements. */
     private void recordEligibility() {
-        if (JobGates.isSchedulable(job.build())) {
+        Job now = job.build();
+        boolean isOpenArray =
+                txn.hasLevel(FeatureLevels.NEXT_ELEMENTS) && status().hasArray() && !JobGates.isGated(now);
+        if (isOpenArray || JobGates.isSchedulable(now)) {
             if (status().getEligibleClusterMillis() == 0) {
                 status().setEligibleClusterMillis(txn.timeMillis());
             }

@@ -61,6 +61,7 @@ final class SpareFailover {
         StateTransaction branch = txn.branch();
         Optional<Allocation> spare = spare(branch, entry, open, near);
         spare.ifPresent(allocation -> {
+            JobAllocations.withdrawGrowth(branch, open.getJobUid(), "a spare has joined the gang");
             take(branch, open, allocation);
             NodeEntry node = branch.state().node(allocation.getNode()).orElseThrow();
             boolean ofCluster = branch.state().consumables().free().covers(ConsumableTable.of(allocation.getClaim()));
@@ -228,6 +229,7 @@ final class SpareFailover {
                         .setIndex(task.getIndex())
                         .setAttempt(attempt))
                 .setEpoch(txn.index())
+                .setSeniority(Seniorities.ofCopy(txn, allocation, task))
                 .setCreatedMillis(txn.timestampMillis())
                 .setChangedMillis(txn.wallMillis())
                 .clearFirstPort()

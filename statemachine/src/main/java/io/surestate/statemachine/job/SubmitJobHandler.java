@@ -123,6 +123,9 @@ public final class SubmitJobHandler {
     private static void gate(StateTransaction txn, JobEdit edit, Job request) {
         if (request.hasElement()) {
             edit.job().setElement(request.getElement());
+            if (txn.hasLevel(FeatureLevels.NEXT_ELEMENTS)) {
+                edit.status().setEligibleClusterMillis(request.getStatus().getEligibleClusterMillis());
+            }
         }
         if (request.hasReplicaOf()) {
             edit.job().setReplicaOf(request.getReplicaOf());

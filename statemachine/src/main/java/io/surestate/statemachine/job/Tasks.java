@@ -46,6 +46,7 @@ public final class Tasks {
         txn.put(move(task, TaskState.TASK_STATE_ALLOCATED)
                 .clearReason()
                 .clearEarlierRun()
+                .setSeniority(allocation.getSeniority())
                 .setNode(allocation.getNode())
                 .setAllocationId(allocation.getId()));
     }

@@ -69,21 +69,22 @@ final class AllocationWriter {
         return placed;
     }
 
-    /** One allocation per placement, in order; for the next attempt if the current one is stopping. */
-    List<Allocation> tasks(GangPlacement gang, JobEntry entry) {
+    /** One allocation per placement, in order; for the next attempt if the current one is stopping. Each has its seniority. */
+    List<Allocation> tasks(GangPlacement gang, JobEntry entry, List<String> seniorities) {
         GangSlots allocations = new GangSlots(txn.state(), entry, conflicts);
         ImexChoice channels = ImexChoice.of(txn, gang, entry, conflicts);
         for (int i = 0; i < gang.getPlacementsCount(); i++) {
             conflicts.aboutPlacement(i);
             Placement placement = assigned(gang.getPlacements(i));
-            allocations.open(placement).ifPresent(group -> place(placement, group, entry, channels));
+            String seniority = seniorities.get(i);
+            allocations.open(placement).ifPresent(group -> place(placement, group, entry, channels, seniority));
         }
         conflicts.aboutTheGang();
         allocations.checkComplete();
         return placed;
     }
 
-    private void place(Placement placement, TaskGroup group, JobEntry entry, ImexChoice channels) {
+    private void place(Placement placement, TaskGroup group, JobEntry entry, ImexChoice channels, String seniority) {
         Job job = entry.job();
         boolean anew = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING;
         int attempt = anew
@@ -106,6 +107,7 @@ final class AllocationWriter {
                         group.getResources(),
                         channels.addTo(allocation(placement), node.node())
                                 .setTenant(job.getTenant())
+                                .setSeniority(seniority)
                                 .setSegmentPort(SegmentPorts.choose(txn, entry, node))
                                 .setState(
                                         spare && state == AllocationState.ALLOCATION_STATE_BOUND

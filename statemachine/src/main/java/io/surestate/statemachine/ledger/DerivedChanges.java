@@ -12,6 +12,7 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.Set;
@@ -44,7 +45,7 @@ public final class DerivedChanges {
         }
         if (txn.hasLevel(FeatureLevels.REDEFINED_DOMAINS) && changedLimitOfNominations(txn)) {
             txn.state().nodes().stream()
-                    .filter(node -> node.allocations().stream().anyMatch(Nominations::isNomination))
+                    .filter(node -> node.allocations().stream().anyMatch(AllocationStates::isNomination))
                     .forEach(node -> freed.add(node.node().getName()));
         }
         int before = txn.changes().size();
@@ -108,7 +109,11 @@ public final class DerivedChanges {
         Set<String> names = new TreeSet<>();
         for (Change change : txn.changes()) {
             if (change instanceof Change.JobPut put
-                    && put.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED) {
+                    && (put.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED
+                            || txn.state()
+                                    .job(put.job().getUid())
+                                    .filter(JobEntry::awaitsGrowth)
+                                    .isPresent())) {
                 txn.state().nominatedFor(put.job().getUid()).forEach(allocation -> names.add(allocation.getNode()));
             }
         }

@@ -19,9 +19,11 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.job.JobAllocations;
+import io.surestate.statemachine.job.Seniorities;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +65,7 @@ final class GangCommit {
         Result placed = attempt(txn, gang, position, commitContext, commitContext.state());
         boolean onlyTaken =
                 placed.conflicts.stream().allMatch(conflict -> conflict.getKind() == ConflictKind.CONFLICT_KIND_TAKEN);
-        return !placed.conflicts.isEmpty() && onlyTaken && gang.getNominate() && !runs(txn, gang)
+        return !placed.conflicts.isEmpty() && onlyTaken && gang.getNominate() && mayWait(txn, gang, commitContext)
                 ? attempt(txn, gang, position, commitContext, AllocationState.ALLOCATION_STATE_NOMINATED)
                 : placed;
     }
@@ -74,11 +76,29 @@ final class GangCommit {
                 && gang.getPlacementsCount() > 0
                 && txn.state()
                         .job(gang.getJobUid())
-                        .filter(JobEntry::wantsReplacements)
+                        .filter(entry -> entry.wantsReplacements() || exchanges(txn, entry, gang))
                         .isPresent();
     }
 
-    /** A running job is never nominated: it grows at once or not at all. */
+    /** A complete gang that restarts in place may give nominations up for others. */
+    private static boolean exchanges(StateTransaction txn, JobEntry entry, GangPlacement gang) {
+        return txn.hasLevel(FeatureLevels.SUPERSEDED_NOMINATIONS)
+                && entry.state() == JobState.NOMINATED_IN_PLACE
+                && gang.getEvictionsCount() > 0;
+    }
+
+    /** Whether the gang can be nominated. One that runs can while no task has ended, except for a hold. */
+    private static boolean mayWait(StateTransaction txn, GangPlacement gang, CommitContext commitContext) {
+        if (!runs(txn, gang)) {
+            return true;
+        }
+        JobEntry entry = txn.state().job(gang.getJobUid()).orElseThrow();
+        return txn.hasLevel(FeatureLevels.NOMINATED_GROWTH)
+                && commitContext.state() == AllocationState.ALLOCATION_STATE_BOUND
+                && entry.state() == JobState.RUNNING
+                && entry.finalTasks() == 0;
+    }
+
     private static boolean runs(StateTransaction txn, GangPlacement gang) {
         return txn.state()
                 .job(gang.getJobUid())
@@ -144,7 +164,7 @@ final class GangCommit {
                 .filter(own -> txn.hasLevel(FeatureLevels.MOVED_SLICES) && replaces(txn, gang, commitContext))
                 .filter(own -> own.getEpoch() == ref.getEpoch()
                         && own.getTask().getJobUid().equals(gang.getJobUid()))
-                .filter(own -> Nominations.isNomination(own) || AllocationStates.isSpare(own));
+                .filter(own -> AllocationStates.isNomination(own) || AllocationStates.isSpare(own));
     }
 
     private void place() {
@@ -156,14 +176,40 @@ final class GangCommit {
             withJob(this::replace);
             return;
         }
-        withJob(entry -> {
-            new GangCheck(conflicts)
-                    .check(entry.job(), requested(), commitContext.scheduler(), commitContext.caller(), txn);
-            JobEntry limited = conflicts.none() ? withTimeLimit(withPartition(entry)) : entry;
-            if (conflicts.none()) {
-                placeTasks(JobAllocations.recordPrediction(txn, limited, gang.getPredictedRunMillis()));
-            }
-        });
+        withJob(this::startOrGrow);
+    }
+
+    private void startOrGrow(JobEntry found) {
+        List<String> seniorities = Seniorities.ofPlan(txn, found, gang);
+        JobEntry entry = withoutNominations(found);
+        new GangCheck(conflicts)
+                .check(entry.job(), requested(), commitContext.scheduler(), commitContext.caller(), txn);
+        if (conflicts.none()
+                && entry.awaitsGrowth()
+                && commitContext.state() == AllocationState.ALLOCATION_STATE_BOUND) {
+            conflicts.add(
+                    ConflictKind.CONFLICT_KIND_JOB,
+                    "job",
+                    gang.getJobUid(),
+                    "one without nominations, or a gang without nominate and evictions");
+        }
+        JobEntry limited = conflicts.none() ? withTimeLimit(withPartition(entry)) : entry;
+        if (conflicts.none()) {
+            placeTasks(JobAllocations.recordPrediction(txn, limited, gang.getPredictedRunMillis()), seniorities);
+        }
+    }
+
+    /** Only a gang that is bound at once and stops nobody supersedes nominations, so a repeated plan finds no further victims. */
+    private JobEntry withoutNominations(JobEntry entry) {
+        if (!txn.hasLevel(FeatureLevels.SUPERSEDED_NOMINATIONS)
+                || !(entry.state() == JobState.NOMINATED || entry.awaitsGrowth())
+                || state != AllocationState.ALLOCATION_STATE_BOUND
+                || gang.getNominate()
+                || gang.getEvictionsCount() > 0) {
+            return entry;
+        }
+        JobAllocations.withdraw(txn, gang.getJobUid(), "other resources are free sooner");
+        return txn.state().job(gang.getJobUid()).orElseThrow();
     }
 
     private JobEntry withPartition(JobEntry entry) {
@@ -219,7 +265,8 @@ final class GangCommit {
                 txn.release(kept, "its node is suspect");
             }
         }
-        List<Allocation> replacements = new AllocationWriter(txn, commitContext, state, conflicts).tasks(gang, entry);
+        List<Allocation> replacements = new AllocationWriter(txn, commitContext, state, conflicts)
+                .tasks(gang, entry, Seniorities.ofPlan(txn, entry, gang));
         if (conflicts.none()) {
             JobAllocations.replaced(txn, entry, replacements);
         }
@@ -253,8 +300,9 @@ final class GangCommit {
         if (gang.getPlacementsCount() == 0) {
             move.withWhatItHas(leaving, gang.getMove());
         } else {
+            List<String> seniorities = Seniorities.ofPlan(txn, entry, gang);
             Evacuation.whole(txn, gang.getJobUid(), gang.getMove());
-            placeTasks(txn.state().job(gang.getJobUid()).orElseThrow());
+            placeTasks(txn.state().job(gang.getJobUid()).orElseThrow(), seniorities);
         }
     }
 
@@ -280,8 +328,9 @@ final class GangCommit {
         }
     }
 
-    private void placeTasks(JobEntry entry) {
-        List<Allocation> allocations = new AllocationWriter(txn, commitContext, state, conflicts).tasks(gang, entry);
+    private void placeTasks(JobEntry entry, List<String> seniorities) {
+        List<Allocation> allocations =
+                new AllocationWriter(txn, commitContext, state, conflicts).tasks(gang, entry, seniorities);
         if (!conflicts.none()) {
             return;
         }

@@ -11,6 +11,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,7 +35,7 @@ final class GangSlots {
         this.anew = entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING;
         this.starts = anew || entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
         entry.job().getSpec().getGroupsList().forEach(group -> groups.put(group.getName(), new Filled(group)));
-        if (entry.wantsReplacements()) {
+        if (entry.state() == JobState.NOMINATED_IN_PLACE) {
             state.nominatedFor(entry.job().getUid()).forEach(kept -> {
                 var unused = Objects.requireNonNull(groups.get(kept.getTask().getGroup()))
                         .fill(kept.getTask().getIndex());

@@ -15,6 +15,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,7 +37,8 @@ final class ImexChoice {
         ClusterState state = txn.state();
         Map<String, Node> narrowest = narrowestNodes(state, gang);
         boolean grows = !narrowest.isEmpty()
-                && (entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING || entry.wantsReplacements());
+                && (entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                        || entry.state() == JobState.NOMINATED_IN_PLACE);
         Map<String, Integer> used = grows ? ImexChannels.usedBy(state, entry) : new TreeMap<>();
         narrowest.forEach((domain, node) -> {
             int channels = node.getSpec().getImexChannels();

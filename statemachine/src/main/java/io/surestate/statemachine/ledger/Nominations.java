@@ -15,6 +15,7 @@ import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
+import io.surestate.statemachine.state.value.AllocationStates;
 import io.surestate.statemachine.state.value.Amounts;
 import io.surestate.statemachine.state.value.Ids;
 import java.util.Collection;
@@ -77,8 +78,8 @@ final class Nominations {
                 ? List.of()
                 : state.nodes().stream()
                         .flatMap(node -> node.allocations().stream()
-                                .filter(allocation ->
-                                        isNomination(allocation) && amount.charge(node.node(), allocation) > 0))
+                                .filter(allocation -> AllocationStates.isNomination(allocation)
+                                        && amount.charge(node.node(), allocation) > 0))
                         .toList();
     }
 
@@ -90,7 +91,7 @@ final class Nominations {
     private static NavigableMap<String, Allocation> gangs(Collection<Allocation> allocations) {
         TreeMap<String, Allocation> gangs = new TreeMap<>();
         for (Allocation allocation : allocations) {
-            if (isNomination(allocation)) {
+            if (AllocationStates.isNomination(allocation)) {
                 gangs.putIfAbsent(gangKey(allocation), allocation);
             }
         }
@@ -149,7 +150,8 @@ final class Nominations {
     private static boolean waits(ClusterState state, Allocation member) {
         return !member.hasTask()
                 || state.job(member.getTask().getJobUid())
-                        .filter(entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED)
+                        .filter(entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED
+                                || entry.awaitsGrowth())
                         .isPresent();
     }
 
@@ -209,7 +211,7 @@ final class Nominations {
         return (member.hasTask()
                         ? state.nominatedFor(member.getTask().getJobUid())
                         : state.named(member.getTenant(), member.getName()))
-                .stream().filter(Nominations::isNomination).toList();
+                .stream().filter(AllocationStates::isNomination).toList();
     }
 
     private static String gangKey(Allocation nomination) {
@@ -218,9 +220,5 @@ final class Nominations {
                 ? nomination.getTask().getJobUid()
                 : nomination.getTenant() + "/" + nomination.getName();
         return Ids.of(nomination.getEpoch(), 0) + owner;
-    }
-
-    static boolean isNomination(Allocation allocation) {
-        return allocation.getState() == AllocationState.ALLOCATION_STATE_NOMINATED;
     }
 }

@@ -9,6 +9,7 @@ import io.surestate.log.v1.ReleaseAllocations;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class ReleaseAllocationsHandler {
                         Long.toString(found.get().getEpoch()));
             }
             found.ifPresent(allocation -> meant.put(allocation.getId(), allocation));
-            found.filter(Nominations::isNomination)
+            found.filter(AllocationStates::isNomination)
                     .filter(allocation -> !allocation.hasTask())
                     .ifPresent(allocation -> Nominations.gangOf(txn.state(), allocation)
                             .forEach(member -> meant.put(member.getId(), member)));

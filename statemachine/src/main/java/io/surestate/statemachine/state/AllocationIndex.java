@@ -112,6 +112,18 @@ record AllocationIndex(TreePSet<Entry> entries) {
         return new AllocationIndex(fewer);
     }
 
+    /** Returns the uids of the jobs with nominations, in order. It reads one entry of each. */
+    List<String> nominatedJobs() {
+        String prefix = ofNominatedJob("");
+        List<String> uids = new ArrayList<>();
+        Entry next = entries.ceiling(new Entry(prefix, "", ""));
+        while (next != null && next.owner().startsWith(prefix)) {
+            uids.add(next.owner().substring(prefix.length()));
+            next = entries.ceiling(new Entry(next.owner() + '\0', "", ""));
+        }
+        return uids;
+    }
+
     Collection<Entry> of(String owner) {
         return entries.subSet(new Entry(owner, "", ""), new Entry(owner + '\0', "", ""));
     }

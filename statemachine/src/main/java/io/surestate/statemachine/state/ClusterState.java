@@ -267,6 +267,11 @@ public final class ClusterState {
         return owned(AllocationIndex.ofNominatedJob(jobUid));
     }
 
+    /** Returns the uids of the jobs that have nominations, in whichever phase, the oldest first. */
+    public List<String> nominatedJobs() {
+        return nodes.byOwner().nominatedJobs();
+    }
+
     /** Returns the spares of a running job, by node, then by id. */
     public List<Allocation> sparesOf(String jobUid) {
         return owned(AllocationIndex.ofSpares(jobUid));

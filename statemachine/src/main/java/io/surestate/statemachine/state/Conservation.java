@@ -133,10 +133,21 @@ public final class Conservation {
         String uid = allocation.getTask().getJobUid();
         return state.nominatedFor(uid).contains(allocation)
                 && state.job(uid)
-                        .map(job -> job.job().getStatus().getPhase())
-                        .filter(phase ->
-                                phase == JobPhase.JOB_PHASE_NOMINATED || phase == JobPhase.JOB_PHASE_RESTARTING)
+                        .filter(job -> switch (job.state()) {
+                            case NOMINATED, NOMINATED_IN_PLACE, RESTARTING, RESTARTING_IN_PLACE -> true;
+                            case RUNNING -> mayJoin(job, allocation.getTask());
+                            default -> false;
+                        })
                         .isPresent();
+    }
+
+    /** Whether a running gang can take a spare, or this task in this attempt. */
+    private static boolean mayJoin(JobEntry job, TaskRef ref) {
+        return job.finalTasks() == 0
+                && job.task(ref.getGroup(), ref.getIndex())
+                        .map(task -> task.getState() == TaskState.TASK_STATE_PENDING
+                                && task.getAttempt() == ref.getAttempt())
+                        .orElse(true);
     }
 
     /** Whether a spare belongs to a job that has allocations. */
@@ -191,6 +202,7 @@ public final class Conservation {
                 entry.wantsMore() == state.growing().contains(PendingJob.of(job)),
                 "line of growing jobs, job " + uid);
         expect(found, entry.spares() == state.sparesOf(uid).size(), "spares of job " + uid);
+        expect(found, entry.nominations() == state.nominatedFor(uid).size(), "nominations of job " + uid);
         expect(
                 found,
                 job.getStatus().getArray().getActive() == state.elements(job).size(),

@@ -6,6 +6,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ImexChannel;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -59,7 +60,7 @@ public final class ImexChannels {
     public static Map<String, Integer> usedBy(ClusterState state, JobEntry entry) {
         Map<String, Integer> used = new TreeMap<>();
         Stream.concat(
-                        entry.wantsReplacements()
+                        entry.state() == JobState.NOMINATED_IN_PLACE
                                 ? state.nominatedFor(entry.job().getUid()).stream()
                                 : entry.tasks().stream()
                                         .flatMap(task ->

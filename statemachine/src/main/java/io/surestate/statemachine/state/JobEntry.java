@@ -32,7 +32,17 @@ public final class JobEntry {
     /** The number of spares. */
     private final int spares;
 
-    private JobEntry(Job job, TaskLayout layout, PVector<Task> tasks, TaskTally tally, int spares, long heapBytes) {
+    /** The number of nominations. */
+    private final int nominations;
+
+    private JobEntry(
+            Job job,
+            TaskLayout layout,
+            PVector<Task> tasks,
+            TaskTally tally,
+            int spares,
+            int nominations,
+            long heapBytes) {
         this.job = job;
         this.heapBytes = heapBytes;
         this.layout = layout;
@@ -45,9 +55,10 @@ public final class JobEntry {
                 .mapToInt(GroupSize::wantedSpares)
                 .sum();
         this.spares = spares;
+        this.nominations = nominations;
     }
 
-    private JobEntry(JobEntry before, PVector<Task> tasks, TaskTally tally, int spares) {
+    private JobEntry(JobEntry before, PVector<Task> tasks, TaskTally tally, int spares, int nominations) {
         this.job = before.job;
         this.heapBytes = before.heapBytes;
         this.layout = before.layout;
@@ -56,6 +67,7 @@ public final class JobEntry {
         this.wanted = before.wanted;
         this.wantedSpares = before.wantedSpares;
         this.spares = spares;
+        this.nominations = nominations;
     }
 
     /** A job whose tasks are still to be put, each one. */
@@ -78,7 +90,7 @@ public final class JobEntry {
     private static JobEntry of(Job job, TaskLayout layout, List<Task> tasks) {
         // An array is charged for one element in advance, so that it always makes progress.
         long bytes = job.getStatus().hasArray() ? HeapSize.ofSubmitted(job) : HeapSize.of(job.getSpec());
-        return new JobEntry(job, layout, TreePVector.from(tasks), TaskTally.of(tasks), 0, bytes);
+        return new JobEntry(job, layout, TreePVector.from(tasks), TaskTally.of(tasks), 0, 0, bytes);
     }
 
     public Job job() {
@@ -138,18 +150,24 @@ public final class JobEntry {
                 && job.getStatus().getRestart().getMissingTasks() > 0;
     }
 
-    /** Whether the gang wants replacements, or runs below its desired tasks or spares while no task has ended. */
+    /** Whether the gang wants replacements, or runs below its desired tasks or spares while no task has ended and no growth is nominated. */
     public boolean wantsMore() {
         return wantsReplacements() || wantsToGrow();
     }
 
     private boolean wantsToGrow() {
         return job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                && nominations == 0
                 && finalTasks() == 0
                 && !job.getStatus().getCompleting()
                 && !job.getStatus().hasArray()
                 && !JobGates.isRemote(job)
                 && (wantsTasks() || spares < wantedSpares);
+    }
+
+    /** Whether the gang runs, and has nominations for further tasks or spares. */
+    public boolean awaitsGrowth() {
+        return nominations > 0 && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
     }
 
     /** Whether fewer tasks are allocated than desired. */
@@ -167,7 +185,15 @@ public final class JobEntry {
     }
 
     JobEntry withSpares(int kept) {
-        return new JobEntry(this, tasks, tally, kept);
+        return new JobEntry(this, tasks, tally, kept, nominations);
+    }
+
+    int nominations() {
+        return nominations;
+    }
+
+    JobEntry withNominations(int count) {
+        return new JobEntry(this, tasks, tally, spares, count);
     }
 
     public Optional<TaskGroup> group(String name) {
@@ -182,12 +208,12 @@ public final class JobEntry {
     }
 
     JobEntry with(Job changed) {
-        return new JobEntry(changed, layout, tasks, tally, spares, heapBytes);
+        return new JobEntry(changed, layout, tasks, tally, spares, nominations, heapBytes);
     }
 
     JobEntry with(Task task) {
         int at = positionOf(layout, task);
-        return new JobEntry(this, tasks.with(at, task), tally.replacing(tasks.get(at), task), spares);
+        return new JobEntry(this, tasks.with(at, task), tally.replacing(tasks.get(at), task), spares, nominations);
     }
 
     private static int positionOf(TaskLayout layout, Task task) {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/** Keeps the uids of live jobs by {@link JobTerm}. Only reads use it, and no decision of apply does. Immutable. */
+/** Keeps the uids of live jobs by {@link JobTerm}. It serves lists, and finds the newest elements of an array. Immutable. */
 record JobIndex(TreePMap<JobTerm, TreePSet<String>> lists) {
     static final JobIndex EMPTY = new JobIndex(TreePMap.empty());
 

@@ -100,6 +100,12 @@ record JobTable(
                 .orElse(this);
     }
 
+    /** Adjusts the count of the job's nominations, if it is still live. */
+    JobTable withNominations(String uid, int more) {
+        return job(uid).map(before -> replacing(before, before.withNominations(before.nominations() + more)))
+                .orElse(this);
+    }
+
     /** A job keeps its uid and name, so only the other indexes drop it first. */
     private JobTable updating(JobEntry before, JobEntry entry) {
         return unindexed(before, byUid, uidByName, index)

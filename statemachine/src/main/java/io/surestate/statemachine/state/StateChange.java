@@ -65,27 +65,34 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
         if (!state.domains().isEmpty()) {
             state.domains().check(state, now);
         }
-        boolean newSpare = AllocationStates.isSpare(now)
-                && state.allocation(now.getNode(), now.getId())
-                        .filter(AllocationStates::isSpare)
-                        .isEmpty();
-        return spares(now, newSpare ? 1 : 0).with(state.nodeTable().with(now));
+        return counting(now).with(state.nodeTable().with(now));
     }
 
-    private ClusterState spares(Allocation allocation, int more) {
-        return more == 0
-                ? state
-                : state.with(state.jobTable().withSpares(allocation.getTask().getJobUid(), more));
+    /** Updates the numbers of spares and nominations of the job that owns a changed allocation. */
+    private ClusterState counting(Allocation now) {
+        if (!now.hasTask()) {
+            return state;
+        }
+        Allocation before = state.allocation(now.getNode(), now.getId()).orElse(Allocation.getDefaultInstance());
+        String uid = now.getTask().getJobUid();
+        int spares = Boolean.compare(AllocationStates.isSpare(now), AllocationStates.isSpare(before));
+        int nominations = Boolean.compare(AllocationStates.isNomination(now), AllocationStates.isNomination(before));
+        JobTable jobs = spares == 0 ? state.jobTable() : state.jobTable().withSpares(uid, Integer.signum(spares));
+        if (nominations != 0) {
+            return state.with(jobs.withNominations(uid, Integer.signum(nominations)));
+        }
+        return spares == 0 ? state : state.with(jobs);
     }
 
     @Override
     public ClusterState allocationRemoved(Change.AllocationRemoved change) {
         Allocation gone = change.allocation();
-        boolean spare = gone.hasTask()
-                && state.allocation(gone.getNode(), gone.getId())
-                        .filter(AllocationStates::isSpare)
-                        .isPresent();
-        return spares(gone, spare ? -1 : 0).with(state.nodeTable().without(gone));
+        Allocation released = gone.getState() == AllocationState.ALLOCATION_STATE_RELEASED
+                ? gone
+                : gone.toBuilder()
+                        .setState(AllocationState.ALLOCATION_STATE_RELEASED)
+                        .build();
+        return counting(released).with(state.nodeTable().without(gone));
     }
 
     @Override

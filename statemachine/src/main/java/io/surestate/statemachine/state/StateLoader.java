@@ -20,6 +20,7 @@ public final class StateLoader {
     private final TreeMap<String, List<Task>> tasks = new TreeMap<>();
     private final Map<String, List<Allocation>> allocations = new LinkedHashMap<>();
     private final TreeMap<String, Integer> spares = new TreeMap<>();
+    private final TreeMap<String, Integer> nominations = new TreeMap<>();
     private ClusterMeta meta = ClusterMeta.getDefaultInstance();
     private NodeTable nodes = NodeTable.EMPTY;
     private HoldTable holds = HoldTable.EMPTY;
@@ -49,6 +50,8 @@ public final class StateLoader {
                 .add(allocation);
         if (AllocationStates.isSpare(allocation)) {
             spares.merge(allocation.getTask().getJobUid(), 1, Integer::sum);
+        } else if (AllocationStates.isNomination(allocation)) {
+            nominations.merge(allocation.getTask().getJobUid(), 1, Integer::sum);
         }
     }
 
@@ -71,7 +74,8 @@ public final class StateLoader {
         for (Job job : jobs.values()) {
             table = table.with(
                     JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
-                            .withSpares(spares.getOrDefault(job.getUid(), 0)),
+                            .withSpares(spares.getOrDefault(job.getUid(), 0))
+                            .withNominations(nominations.getOrDefault(job.getUid(), 0)),
                     index);
         }
         FootprintTable footprints = FootprintTable.EMPTY;

@@ -4,6 +4,7 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.RequestClass;
@@ -199,7 +200,7 @@ public final class HeadReservations {
 
     /** Returns from when the job may search for an open-ended reservation, or {@link Long#MAX_VALUE} if only after a release. */
     private long openEndedSearchMillis(PendingJobs.Entry job) {
-        return openEndedSearchMillis(job.requests(), job.job().getCreatedMillis());
+        return openEndedSearchMillis(job.requests(), JobFacts.queuedSince(job.job()));
     }
 
     private long openEndedSearchMillis(RequestClass requests, long created) {
@@ -245,7 +246,7 @@ public final class HeadReservations {
     }
 
     private long longAt(PendingJobs.Entry job) {
-        return longAt(job.job().getCreatedMillis());
+        return longAt(JobFacts.queuedSince(job.job()));
     }
 
     /** A job that is overdue has waited long, whatever the other setting says. */

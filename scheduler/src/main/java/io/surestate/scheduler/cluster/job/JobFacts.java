@@ -83,6 +83,12 @@ public final class JobFacts {
         return status.getAllocatedMillis() != 0 ? status.getAllocatedMillis() : status.getStartedMillis();
     }
 
+    /** Returns when the job was submitted. For an element, that is when its array was. */
+    public static long queuedSince(Job job) {
+        long ofArray = job.getElement().getArrayCreatedMillis();
+        return ofArray != 0 ? ofArray : job.getCreatedMillis();
+    }
+
     /** Returns the spec by which a job is placed. The tasks of a replica serve together, so they prefer one domain. */
     public static JobSpec toPlace(Job job) {
         return job.hasReplicaOf() && job.getSpec().getMaxDomains() == 0
@@ -133,7 +139,7 @@ public final class JobFacts {
                 job.getSpec().getPriority(),
                 user,
                 kind,
-                job.getCreatedMillis(),
+                queuedSince(job),
                 limit(job),
                 limit(job),
                 size);

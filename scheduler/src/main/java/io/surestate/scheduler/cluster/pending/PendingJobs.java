@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.pending;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.TimeLimits;
+import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -90,6 +91,9 @@ public final class PendingJobs {
             Comparator.comparingLong((Entry entry) -> entry.domainWait().endMillis())
                     .thenComparingLong(Entry::id));
     private final Map<Long, Entry> ignoringCordons = new LinkedHashMap<>();
+    /** By the uid of a live array, this holds the first of the ids that are kept for its elements. */
+    private final Map<String, Long> firstIds = new LinkedHashMap<>();
+
     private PMap<String, Entry> byUid = HashTreePMap.empty();
     private long nextId;
     private long classesCreated;
@@ -153,7 +157,7 @@ public final class PendingJobs {
 
     /** Adds a job, or replaces an older version of it. */
     public void put(Job job, long clusterMillis) {
-        Entry entry = entry(named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++), job, clusterMillis, false);
+        Entry entry = entry(named(job.getUid()).map(Entry::id).orElseGet(() -> newId(job)), job, clusterMillis, false);
         List<Entry> others = job.getSpec().getClassChoicesCount() == 0
                 ? List.of()
                 : JobClasses.alternatives(job, JobClassLookup.all(tracker.state())).stream()
@@ -166,6 +170,25 @@ public final class PendingJobs {
             alternatives.put(job.getUid(), others);
             others.forEach(this::enqueue);
         }
+    }
+
+    /** Ids order the jobs that were submitted at the same time, so an element takes its id from those of its array. */
+    private long newId(Job job) {
+        if (job.getElement().getArrayCreatedMillis() == 0 || job.getStatus().getAttempt() > 1) {
+            return nextId++;
+        }
+        ArrayElement element = job.getElement();
+        Long first = firstIds.putIfAbsent(element.getArrayUid(), nextId);
+        if (first == null) {
+            first = nextId;
+            nextId += element.getMaxIndex() + 1L;
+        }
+        return first + element.getIndex();
+    }
+
+    /** Forgets the ids of an array that has finished. */
+    public void finished(String uid) {
+        firstIds.remove(uid);
     }
 
     /** Counts the job in its classes before its older version leaves them, so that they keep what they have cached. */

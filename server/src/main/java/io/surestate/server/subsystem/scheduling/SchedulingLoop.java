@@ -72,6 +72,7 @@ public final class SchedulingLoop implements Controller {
     private final SchedulerCounters counters;
     private final Executor reader;
     private final TelemetryCache telemetry;
+    private final long stateBytesMax;
     private volatile Optional<QueueWorker> worker = Optional.empty();
     private UnaryOperator<NodeSignals> signals = UnaryOperator.identity();
     private volatile Map<String, NodeWait> nodeWaits = Map.of();
@@ -94,7 +95,9 @@ public final class SchedulingLoop implements Controller {
             ChangedJobs changes,
             SchedulerCounters counters,
             Executor reader,
-            TelemetryCache telemetry) {
+            TelemetryCache telemetry,
+            long stateBytesMax) {
+        this.stateBytesMax = stateBytesMax;
         this.at = at;
         this.planner = planner;
         this.changes = changes;
@@ -321,7 +324,10 @@ public final class SchedulingLoop implements Controller {
             at.proposals()
                     .propose(
                             Envelope.newBuilder()
-                                    .setCommitPlan(CommitPlan.newBuilder().setPlan(plan)),
+                                    .setCommitPlan(CommitPlan.newBuilder()
+                                            .setPlan(plan)
+                                            .addAllArraysWithoutRoom(ElementRoom.arraysWithout(
+                                                    at.views().newest().state(), plan, stateBytesMax))),
                             (committed, failure) -> planned(present, plan, committed, failure));
         });
         poll();

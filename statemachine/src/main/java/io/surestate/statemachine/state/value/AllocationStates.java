@@ -13,6 +13,10 @@ public final class AllocationStates {
                 && allocation.getHold().isEmpty();
     }
 
+    public static boolean isNomination(Allocation allocation) {
+        return allocation.getState() == AllocationState.ALLOCATION_STATE_NOMINATED;
+    }
+
     /** Returns the id by which a guarantee orders the allocation: the one whose place it has inherited, or else its own. */
     public static String seniority(Allocation allocation) {
         return allocation.getSeniority().isEmpty() ? allocation.getId() : allocation.getSeniority();

@@ -1,7 +1,6 @@
 package io.surestate.server.subsystem.job.batch;
 
 import io.surestate.api.Dependency;
-import io.surestate.api.GroupSize;
 import io.surestate.api.IndexSet;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -13,6 +12,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.JobTimers;
+import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.state.Footprint;
 import io.surestate.statemachine.state.FootprintTable;
 import io.surestate.statemachine.state.JobEntry;
@@ -27,8 +27,6 @@ import java.util.stream.IntStream;
 
 /** Works out what has to change about live jobs at one revision. May read the store. Single use. */
 final class JobReconciler {
-    /** Tasks of an array's elements that wait in the queue; a larger gang waits alone. */
-    private static final int PENDING_TASKS_MAX = 64;
 
     /** Elements of one array that get a place in one command. */
     private static final int ADMITTED_MAX = 256;
@@ -141,9 +139,7 @@ final class JobReconciler {
                         && !job.getStatus().getThrottled()
                         && job.getStatus().getNotBeforeMillis() <= nowMillis)
                 .count();
-        int tasks = GroupSize.places(array.getSpec());
-        int used = ArrayThrottle.used(array);
-        long window = Math.max(1, Math.min(PENDING_TASKS_MAX / tasks, used - pending));
+        long window = NextElements.window(array, ArrayThrottle.used(array) - pending);
         long bytes = HeapSize.ofSubmitted(array);
         long affordable = Math.max(live.isEmpty() ? 1 : 0, exceedsShare(array) ? 0 : freeBytes / bytes);
         long count = Math.min(Math.min(window - pending, JobArrays.freeSlots(array)), affordable);
