@@ -385,4 +385,20 @@ class SlurmImportTest {
         assertThat(imported("queuesettings/").getQueuesettings().getDomainWaitMillis())
                 .isZero();
     }
+
+    @Test
+    void preemptExemptTimeBecomesTheMinimumRunTime() throws IOException {
+        String conf = CONF.replace("PriorityDecayHalfLife", "PreemptExemptTime=10:00\nPriorityDecayHalfLife");
+        String qos = "Name|PreemptExemptTime\nnormal|\nscavenge|00:00:00\nlong|1-00:00:00\n";
+
+        CommandRun run = run("import slurm --conf %s --qos %s --into %s"
+                .formatted(file("slurm.conf", conf), file("qos", qos), directory.resolve("site")));
+
+        assertThat(run.out()).doesNotContainIgnoringCase("PreemptExemptTime");
+        assertThat(imported("queuesettings/").getQueuesettings().getMinRunMillis())
+                .isEqualTo(600_000);
+        assertThat(jobClass("normal").hasMinRunMillis()).isFalse();
+        assertThat(jobClass("scavenge").hasMinRunMillis()).isTrue();
+        assertThat(jobClass("long").getMinRunMillis()).isEqualTo(86_400_000);
+    }
 }

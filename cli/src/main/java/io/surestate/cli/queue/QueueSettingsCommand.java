@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
         description =
-                "Show or set the starvation limit of the queue, the wait for one domain, the settings of fair share, strict Slurm mode and limits on external schedulers.",
+                "Show or set the starvation limit of the queue, the wait for one domain, the minimum run time, the settings of fair share, strict Slurm mode and limits on external schedulers.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -60,6 +60,13 @@ public final class QueueSettingsCommand extends ClusterCommand {
             paramLabel = "DURATION",
             description = "Upper limit of domainWait for every job and class; 0s to 365d. A new cluster has 365d.")
     private Optional<String> maxDomainWait = Optional.empty();
+
+    @Option(
+            names = "--min-run-time",
+            paramLabel = "DURATION",
+            description =
+                    "A job is not preempted until it has run this long, unless its classes say otherwise; 0s to 365d. A new cluster has 0s.")
+    private Optional<String> minRunTime = Optional.empty();
 
     @Option(
             names = "--user-fair-share",
@@ -110,6 +117,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
         slurmEdition.ifPresent(edition -> checkEdition(session, edition));
         domainWait.ifPresent(given -> require(session, SettingLevel.DOMAIN_WAIT, "--domain-wait"));
         maxDomainWait.ifPresent(given -> require(session, SettingLevel.MAX_DOMAIN_WAIT, "--max-domain-wait"));
+        minRunTime.ifPresent(given -> require(session, SettingLevel.MIN_RUN_TIME, "--min-run-time"));
         Optional<String> needsLevel = strictSlurm
                 .map(given -> "--strict-slurm")
                 .or(() -> userFairShare.map(given -> "--user-fair-share"))
@@ -118,7 +126,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
                     + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, needsLevel, slurmEdition)
+        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, minRunTime, needsLevel, slurmEdition)
                 .anyMatch(Optional::isPresent)) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
@@ -128,6 +136,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
             domainWait.ifPresent(text -> changed.setDomainWaitMillis(Times.domainWaitMillis("--domain-wait", text)));
             maxDomainWait.ifPresent(
                     text -> changed.setMaxDomainWaitMillis(Times.domainWaitMillis("--max-domain-wait", text)));
+            minRunTime.ifPresent(text -> changed.setMinRunMillis(Times.minRunMillis("--min-run-time", text)));
             limitExternalSchedulers.map(Truth.TRUE::equals).ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
@@ -155,6 +164,9 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                         settings.hasMaxDomainWaitMillis()
                                                 ? Ages.length(settings.getMaxDomainWaitMillis())
                                                 : "")
+                                .pair(
+                                        "Minimum run time:",
+                                        settings.getMinRunMillis() == 0 ? "" : Ages.length(settings.getMinRunMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
                                 .pair(

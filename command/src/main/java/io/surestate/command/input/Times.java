@@ -94,6 +94,11 @@ public final class Times {
         return within(option, text.equals("0") ? "0s" : text, text, 0, SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX);
     }
 
+    /** Parses the time for which a job is not preempted. */
+    public static long minRunMillis(String option, String text) {
+        return within(option, text.equals("0") ? "0s" : text, text, 0, SchedulingLimits.MIN_RUN_MILLIS_MAX);
+    }
+
     private static long within(String option, String duration, String given, long least, long most) {
         try {
             long millis = Quantity.durationMillis(option, duration);

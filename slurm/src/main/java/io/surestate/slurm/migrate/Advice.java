@@ -29,8 +29,6 @@ final class Advice {
             "Use an advance reservation, or restrict the class with allow; see operate/classes.md.";
     private static final String GRACE =
             "A stopped job gets its own grace period. Tell users to ask for a warning with --signal, or to save their state.";
-    private static final String EXEMPT =
-            "A job can be preempted from its start. Remove preemptedBy where that is too early.";
     private static final String OVERTIME = "A job ends at its time limit. Raise the limits, and tell users.";
     private static final String ROOT = "The agents' drivers decide which accounts run jobs; see use/isolation.md.";
     private static final String WCKEYS = "There are no WCKeys. Use a tenant for each project.";
@@ -139,8 +137,6 @@ final class Advice {
             "Nodes do not reboot to change their features. Set labels with ssctl node label.",
             "overtimelimit resvoverrun",
             OVERTIME,
-            "preemptexempttime",
-            EXEMPT,
             "preemptparameters preempttype",
             "Set preemptedBy in the classes; the scheduler chooses the victims. See operate/classes.md.",
             "propagateprioprocess propagateresourcelimits propagateresourcelimitsexcept",
@@ -231,8 +227,6 @@ final class Advice {
             "Usage only orders jobs, and holds none back. Set perTenant in the class.",
             "gracetime",
             GRACE,
-            "preemptexempttime",
-            EXEMPT,
             "priority",
             FORMULA,
             "fairshare",

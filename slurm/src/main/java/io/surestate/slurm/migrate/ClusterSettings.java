@@ -46,6 +46,9 @@ final class ClusterSettings {
                     Duration.ofSeconds(Long.parseLong(maxSwitchWait.group(1))).toMillis(),
                     SchedulingLimits.DOMAIN_WAIT_MILLIS_MAX));
         }
+        PreemptExemptTime.takeMillis(conf.setting("preemptexempttime"))
+                .filter(millis -> millis > 0)
+                .ifPresent(settings::setMinRunMillis);
         return settings.setHalfLifeMillis(halfLife)
                 .setUserFairShare(conf.weight("fairshare") > 0)
                 .setStrictSlurm(true)

@@ -46,6 +46,7 @@ final class QosImport {
         if (conf.enforces("limits")) {
             rows.forEach((name, entry) -> takeLimits(entry, get(name)));
         }
+        rows.forEach((name, entry) -> PreemptExemptTime.takeMillis(entry).ifPresent(get(name)::setMinRunMillis));
         rank();
     }
 
