@@ -1,15 +1,21 @@
 package io.surestate.sim.site;
 
+import io.surestate.api.limits.JobLimits;
 import io.surestate.sim.driver.ReplayDriver;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Turns the elements of one array into jobs as a leader does: within {@code maxRunning}, and with as many pending as run. Not thread-safe. */
+/**
+ * Turns the elements of one array into jobs within {@code maxRunning}. They then compete as single jobs, as they do in a cluster, whose
+ * ledger creates each in time for its turn. Not thread-safe.
+ */
 final class ArrayBacklog {
     private final ReplayDriver driver;
     private final LongSupplier clock;
+    private final BooleanSupplier hasRoom;
     private final int maxRunning;
     private final Deque<Element> throttled = new ArrayDeque<>();
     private final Deque<Element> eligible = new ArrayDeque<>();
@@ -21,7 +27,8 @@ final class ArrayBacklog {
 
     private record Element(long sinceMillis, LongConsumer submit) {}
 
-    ArrayBacklog(ReplayDriver driver, LongSupplier clock, int maxRunning) {
+    ArrayBacklog(ReplayDriver driver, LongSupplier clock, BooleanSupplier hasRoom, int maxRunning) {
+        this.hasRoom = hasRoom;
         this.driver = driver;
         this.clock = clock;
         this.maxRunning = maxRunning == 0 ? Integer.MAX_VALUE : maxRunning;
@@ -48,7 +55,7 @@ final class ArrayBacklog {
             if (!throttled.isEmpty() && pending + running + eligible.size() < maxRunning) {
                 Element next = throttled.remove();
                 eligible.add(full ? new Element(clock.getAsLong(), next.submit()) : next);
-            } else if (!eligible.isEmpty() && pending < Math.max(1, running)) {
+            } else if (!eligible.isEmpty() && mayCreate()) {
                 Element next = eligible.remove();
                 next.submit().accept(next.sinceMillis());
             } else {
@@ -57,5 +64,10 @@ final class ArrayBacklog {
                 return;
             }
         }
+    }
+
+    /** Long arrays leave room for other jobs among those that can be live at once. */
+    private boolean mayCreate() {
+        return pending + running < JobLimits.ARRAY_ACTIVE_MAX && (pending == 0 || hasRoom.getAsBoolean());
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.sim.site;
 
 import io.surestate.api.JobClasses;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -19,6 +20,7 @@ import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.sim.driver.ReplayHooks;
 import io.surestate.sim.driver.SimulatedJob;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
+import io.surestate.statemachine.state.value.Counts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -210,7 +212,15 @@ public final class SiteReplay implements ReplayHooks {
                 .map(uid -> arrays.computeIfAbsent(
                         uid,
                         first -> new ArrayBacklog(
-                                driver, cluster::timeMillis, job.conditions().maxRunning())));
+                                driver,
+                                cluster::timeMillis,
+                                this::isHalfEmpty,
+                                job.conditions().maxRunning())));
+    }
+
+    private boolean isHalfEmpty() {
+        Counts counts = cluster.state().counts();
+        return counts.liveJobs() < JobLimits.LIVE_JOBS_MAX / 2 && counts.liveTasks() < JobLimits.LIVE_TASKS_MAX / 2;
     }
 
     private void submit(RecordedJob recorded, int index, long eligibleMillis) {

@@ -58,6 +58,21 @@ class StatedReplayTest extends LedgerReplayFixture {
     }
 
     @Test
+    void anArrayOfHigherPriorityTakesEveryNodeThatBecomesFree() {
+        gang("lab/blocker", 1, 1, 10);
+        job("lab/low", 2, 20, 30);
+        for (int index = 0; index < 2; index++) {
+            job("lab/sweep_" + index, 3, 10, 20)
+                    .setElement(ArrayElement.newBuilder().setArrayUid("sweep").setIndex(index))
+                    .getSpecBuilder()
+                    .setPriority(100);
+        }
+        job("lab/sweep", 3, 10, 20).getStatusBuilder().getArrayBuilder();
+
+        assertStartsAsRecorded();
+    }
+
+    @Test
     void aTenthOfACoreCountsAsATenthInTheUtilization() {
         Job.Builder job = job("lab/small", 1, 1, 100);
         List<Double> used = Stream.of(1_000, 100)
