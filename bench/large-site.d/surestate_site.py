@@ -133,9 +133,13 @@ class SurestateSite:
         metrics = self._api.metrics()
         series = {
             "Share of a core in the scheduler's passes": "surestate_scheduler_pass_duration_seconds_sum",
-            "Share of a core in `SchedulingLoop`": 'surestate_controller_seconds_total{controller="SchedulingLoop"}',
         }
-        return {row: metrics[name] for row, name in series.items() if name in metrics}
+        seconds = {row: metrics[name] for row, name in series.items() if name in metrics}
+        loop = 'surestate_controller_seconds_total{controller="SchedulingLoop"}'
+        if loop in metrics:
+            planner = metrics.get('surestate_planner_seconds_total{planner="SchedulingLoop"}', 0)
+            seconds["Share of a core in `SchedulingLoop`"] = metrics[loop] + planner
+        return seconds
 
     def profile(self, begin: bool) -> None:
         if self._options.jfr:

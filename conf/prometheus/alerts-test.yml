@@ -192,8 +192,8 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'surestate_controller_seconds_total{instance="s1",controller="a"}', values: '0+6x30'}
-      - {series: 'surestate_controller_seconds_total{instance="s2",controller="a"}', values: '0+57x30'}
-      - {series: 'surestate_planner_seconds_total{instance="s2",planner="a"}', values: '0+51x30'}
+      - {series: 'surestate_controller_seconds_total{instance="s2",controller="a"}', values: '0+6x30'}
+      - {series: 'surestate_planner_seconds_total{instance="s2",planner="a"}', values: '0+57x30'}
     alert_rule_test:
       - eval_time: 25m
         alertname: SurestateLeaderLoopBusy

@@ -64,10 +64,7 @@ groups:
           summary: More than 5% of the calls to {{ $labels.instance }} fail
           runbook_url: docs/operate/runbook.md#surestaterequesterrors
       - alert: SurestateLeaderLoopBusy
-        expr: >
-          sum by (instance) (rate(surestate_controller_seconds_total[5m]))
-          - (sum by (instance) (rate(surestate_planner_seconds_total[5m]))
-          or 0 * sum by (instance) (rate(surestate_controller_seconds_total[5m]))) > 0.8
+        expr: sum by (instance) (rate(surestate_controller_seconds_total[5m])) > 0.8
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 public final class IdleCost implements Callable<Integer> {
     private static final int SECONDS = 20;
     private static final Pattern CONTROLLER_TIME =
-            Pattern.compile("controller_seconds_total\\{.*controller=\"(\\w+)\".*} (\\S+)");
+            Pattern.compile("(?:controller|planner)_seconds_total\\{.*(?:controller|planner)=\"(\\w+)\".*} (\\S+)");
 
     @Parameters(paramLabel = "NODES", converter = IntegerArgument.Positive.class, description = "Simulated nodes.")
     private int nodes;
@@ -68,7 +68,7 @@ public final class IdleCost implements Callable<Integer> {
         CONTROLLER_TIME
                 .matcher(page)
                 .results()
-                .forEach(line -> seconds.put(line.group(1), Double.valueOf(line.group(2))));
+                .forEach(line -> seconds.merge(line.group(1), Double.valueOf(line.group(2)), Double::sum));
         return seconds;
     }
 

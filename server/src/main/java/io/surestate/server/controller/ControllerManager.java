@@ -34,11 +34,7 @@ public final class ControllerManager {
     /** The barrier could not be confirmed; to be tried again at the next poll. */
     private boolean barrierFailed;
 
-    private record Timed(Controller controller, AtomicLong nanos) {
-        long busyNanos() {
-            return nanos.get() + controller.planner().map(Planner::busyNanos).orElse(0L);
-        }
-    }
+    private record Timed(Controller controller, AtomicLong nanos) {}
 
     /** Controllers begin in the given order. A controller that fails to begin is a fault: this server must not stay leader. */
     public ControllerManager(ControllerContext context, List<Controller> controllers) {
@@ -55,10 +51,10 @@ public final class ControllerManager {
         controllers.add(new Timed(controller, new AtomicLong()));
     }
 
-    /** The time that each controller has spent in {@link Controller#poll} and in its planner, by its name; for any thread. */
+    /** The time that each controller has spent in {@link Controller#poll}, by its name; for any thread. */
     public Map<String, LongSupplier> busyNanos() {
         Map<String, LongSupplier> times = new LinkedHashMap<>();
-        controllers.forEach(timed -> times.put(timed.controller().name(), timed::busyNanos));
+        controllers.forEach(timed -> times.put(timed.controller().name(), timed.nanos()::get));
         return times;
     }
 

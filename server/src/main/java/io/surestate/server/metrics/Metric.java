@@ -59,7 +59,7 @@ public enum Metric {
     CONTROLLER_TIME(
             Type.COUNTER,
             "controller_seconds_total",
-            "Time that each controller has spent on the leader loop and in its planner",
+            "Time that each controller has spent on the leader loop",
             "controller"),
     PLANNER_TIME(
             Type.COUNTER,

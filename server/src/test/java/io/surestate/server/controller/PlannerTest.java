@@ -137,8 +137,9 @@ class PlannerTest {
         planner.betweenRuns(() -> server.pass(4));
         worker.remove().run();
 
+        assertThat(planner.busyNanos()).isEqualTo(7_000_000);
         assertThat(server.core().controllers().busyNanos().get("Test").getAsLong())
-                .isEqualTo(7_000_000);
+                .isZero();
     }
 
     /** The real loop makes that fatal. A controller whose bug were swallowed would wait for its answer for ever. */
