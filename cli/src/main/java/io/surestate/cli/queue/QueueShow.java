@@ -31,6 +31,12 @@ public final class QueueShow extends ClusterCommand {
     @Option(names = "--limit", paramLabel = "N", description = "Jobs to list, 0 to 500. Default: 20.")
     private int limit = 20;
 
+    @Option(
+            names = "--complete",
+            description =
+                    "Wait for the present order and for every reason. On a large cluster, that can take some seconds.")
+    private boolean complete;
+
     @Mixin
     private final OutputOption output = new OutputOption();
 
@@ -45,6 +51,7 @@ public final class QueueShow extends ClusterCommand {
                 GetQueueRequest.newBuilder()
                         .setTenant(session.tenant())
                         .setLimit(limit)
+                        .setComplete(complete)
                         .build());
         if (output.format() == OutputFormat.NAME) {
             queue.getJobsList().forEach(job -> context.out().println(job.getName()));

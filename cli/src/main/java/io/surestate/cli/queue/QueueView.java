@@ -43,7 +43,7 @@ final class QueueView {
         }
         if (queue.getForecastAgeMillis() > 0) {
             parts.add("As of " + ExplanationView.ago(queue.getForecastAgeMillis())
-                    + "; newer changes are not included.\n");
+                    + "; newer jobs come last. Use --complete for the present order.\n");
         }
         return String.join("\n", parts);
     }

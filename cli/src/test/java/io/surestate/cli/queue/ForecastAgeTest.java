@@ -26,7 +26,8 @@ class ForecastAgeTest {
 
     @Test
     void anOldAnswerSaysSo() {
-        assertThat(queue(2_100)).endsWith("As of 3s ago; newer changes are not included.\n");
+        assertThat(queue(2_100))
+                .endsWith("As of 3s ago; newer jobs come last. Use --complete for the present order.\n");
         assertThat(explanation(1)).containsPattern("Queue as of: +1s ago");
     }
 

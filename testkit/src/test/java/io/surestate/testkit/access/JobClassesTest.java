@@ -108,7 +108,9 @@ class JobClassesTest {
                                     .lines())
                             .containsExactlyInAnyOrder("alice", "bob"));
             assertThat(run(cluster, alice, "job explain second")).contains("user alice in class batch");
-            run(cluster, cluster.bootstrapToken, "cluster queue --user-fair-share=true");
+            assertThat(run(cluster, cluster.bootstrapToken, "cluster queue --user-fair-share=true --min-run-time=10m"))
+                    .containsPattern("Minimum run time: +10m");
+            assertThat(run(cluster, alice, "queue --complete")).contains("second");
             await().atMost(SecuredCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(run(cluster, alice, "slurm sshare -nPaU -o User,NormShares")
                                     .lines())

@@ -3,9 +3,11 @@ package io.surestate.server.subsystem.queue;
 import io.surestate.api.JobGates;
 import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
@@ -15,13 +17,17 @@ import io.surestate.scheduler.estimate.ExpectedStarts;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
+import io.surestate.statemachine.state.value.Ids;
+import io.surestate.statemachine.state.value.JobTerm;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Builds the answer to one {@code GetQueue} from a shared forecast. Single use. */
 final class QueueListing {
-    /** Reasons need searches. Jobs that are reached after this much processor time get none. Later readers continue from there. */
+    /** Reasons need searches. Jobs that are reached after this much processor time get none, unless the answer must be complete. Later readers continue from there. */
     private static final long REASONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final SchedulingLoop scheduling;
@@ -29,11 +35,18 @@ final class QueueListing {
     private final CachedForecast cached;
     private final QueueSnapshot snapshot;
     private final ClusterState present;
+    private final GetQueueRequest request;
     private final long ageMillis;
     private final long beganCpuNanos;
 
     /** @param seen the state that the reader has seen */
-    QueueListing(SchedulingLoop scheduling, ForecastThreads clock, SharedForecast.Answer answer, ClusterState seen) {
+    QueueListing(
+            SchedulingLoop scheduling,
+            ForecastThreads clock,
+            SharedForecast.Answer answer,
+            ClusterState seen,
+            GetQueueRequest request) {
+        this.request = request;
         this.scheduling = scheduling;
         this.clock = clock;
         this.cached = answer.forecast();
@@ -43,12 +56,16 @@ final class QueueListing {
         this.beganCpuNanos = clock.cpuNanos();
     }
 
-    /** Lists the queue of one tenant, or of all if the tenant is empty. Jobs that have left it since the forecast are left out. */
-    GetQueueResponse list(String tenant, int limit, boolean withReasons) {
+    /** Lists the queue of one tenant, or of all if the tenant is empty. Jobs that have left it since the forecast are left out, and
+     * those that were submitted since come last. */
+    GetQueueResponse list() {
+        String tenant = request.getTenant();
+        int limit = request.getLimit();
+        List<QueueSnapshot.Position> newer = submittedSince(tenant);
         List<QueueSnapshot.Position> queued = cached.forecast().queued(tenant);
         GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
                 .setSettings(JobFacts.settings(present.meta()))
-                .setPendingJobs(queued.size())
+                .setPendingJobs(queued.size() + newer.size())
                 .setStatistics(scheduling.statistics())
                 .setRevision(snapshot.state().revision())
                 .setForecastAgeMillis(ageMillis);
@@ -60,10 +77,31 @@ final class QueueListing {
                             .filter(entry -> JobGates.isSchedulable(entry.job()))
                             .isPresent())
                     .limit(limit)
-                    .forEach(position -> response.addJobs(entry(position, starts.of(position), withReasons)));
+                    .forEach(position -> response.addJobs(entry(position, starts.of(position))));
+            newer.stream()
+                    .limit(limit - response.getJobsCount())
+                    .forEach(position -> response.addJobs(entry(position, ExpectedStarts.Start.UNKNOWN)));
         }
         RegionWaits.addTo(response, snapshot.state(), cached.regionJobs(), tenant, limit);
         return response.build();
+    }
+
+    /** Uids begin with the revision of the submission, so the newer jobs are at the end of the index. */
+    private List<QueueSnapshot.Position> submittedSince(String tenant) {
+        List<QueueSnapshot.Position> newer = new ArrayList<>();
+        int position = snapshot.selectedJobs();
+        String lastKnown = Ids.last(snapshot.state().revision());
+        for (String uid :
+                present.jobUids(JobTerm.of(JobPhase.JOB_PHASE_PENDING)).tailSet(lastKnown, false)) {
+            Job job = present.job(uid).orElseThrow().job();
+            if (JobFacts.isOwn(job) && JobGates.isSchedulable(job)) {
+                position++;
+                if (tenant.isEmpty() || job.getTenant().equals(tenant)) {
+                    newer.add(new QueueSnapshot.Position(job, position, 0, Set.of()));
+                }
+            }
+        }
+        return newer;
     }
 
     private void addTenants(GetQueueResponse.Builder response, String tenant) {
@@ -85,7 +123,8 @@ final class QueueListing {
                 .forEach(response::addIdleTenants);
     }
 
-    private QueueEntry entry(QueueSnapshot.Position position, ExpectedStarts.Start start, boolean withReasons) {
+    private QueueEntry entry(QueueSnapshot.Position position, ExpectedStarts.Start start) {
+        boolean withReasons = !request.getOmitReasons();
         Job job = position.job();
         String reason = withReasons ? cached.reason(job.getUid(), this::writeReason) : "";
         QueueEntry entry = QueueEntry.newBuilder()
@@ -113,6 +152,6 @@ final class QueueListing {
     }
 
     private boolean hasTime() {
-        return clock.cpuNanos() - beganCpuNanos < REASONS_NANOS_MAX;
+        return request.getComplete() || clock.cpuNanos() - beganCpuNanos < REASONS_NANOS_MAX;
     }
 }

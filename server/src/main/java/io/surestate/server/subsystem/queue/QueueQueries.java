@@ -5,6 +5,7 @@ import io.surestate.api.Dependency;
 import io.surestate.api.JobGates;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.GetTopologyResponse;
 import io.surestate.api.v1.Job;
@@ -66,11 +67,12 @@ public final class QueueQueries {
     }
 
     /** Lists the queue of one tenant, or of all if the tenant is empty. */
-    CompletableFuture<GetQueueResponse> queue(StateView view, String tenant, int limit, boolean withReasons) {
+    CompletableFuture<GetQueueResponse> queue(StateView view, GetQueueRequest request) {
+        SharedForecast source = request.getLimit() == 0 ? withoutStarts : forecast;
         return query(
-                (limit == 0 ? withoutStarts : forecast).get(view.state()),
+                request.getComplete() ? source.getPresent(view.state()) : source.get(view.state()),
                 lists,
-                shared -> new QueueListing(scheduling, threads, shared, view.state()).list(tenant, limit, withReasons));
+                shared -> new QueueListing(scheduling, threads, shared, view.state(), request).list());
     }
 
     /** Sums up the domains on the calling thread. A very long list of them is cut. */

@@ -22,7 +22,7 @@ final class QueueRoutes {
                                 GetQueueRequest.newBuilder()
                                         .setLimit(QUEUE_LIMIT_DEFAULT)
                                         .build())
-                        .bind("tenant", "limit"),
+                        .bind("tenant", "limit", "omit_reasons", "complete"),
                 new Route<>(
                                 "GET /v1/jobs/{job}/explanation",
                                 SchedulingGrpc.getExplainJobMethod(),

@@ -262,7 +262,8 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
         onLeader(SchedulingGrpc.getGetQueueMethod(), request, caller, () -> {
             String tenant = Authorizer.queueFilter(request.getTenant());
             Problems.range("limit", request.getLimit(), 0, SchedulingLimits.ESTIMATED_JOBS_MAX);
-            return view -> queries.queue(view, tenant, request.getLimit(), !request.getOmitReasons());
+            return view ->
+                    queries.queue(view, request.toBuilder().setTenant(tenant).build());
         });
     }
 

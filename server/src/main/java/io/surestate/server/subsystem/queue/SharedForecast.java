@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Only a reader causes a renewal, and one runs at a time. A forecast that nobody renews is dropped.
  *   <li>Renewals take at most a fifth of a core on average, and a twentieth of the scheduler's thread.
  *   <li>A reader waits for a forecast of its revision, but briefly unless the cluster is small. Then it gets the older
- *       one, or else the one whose simulation is still running.
+ *       one, or else the one whose simulation is still running. A reader that asks for the present waits without a limit.
  * </ul>
  */
 final class SharedForecast {
@@ -96,13 +96,22 @@ final class SharedForecast {
 
     /** Returns the forecast for a reader that has seen this state. */
     CompletableFuture<Answer> get(ClusterState seen) {
+        return get(seen, false);
+    }
+
+    /** Returns a forecast that includes this state, however long the renewal must wait. Only if that fails is it an older one. */
+    CompletableFuture<Answer> getPresent(ClusterState seen) {
+        return get(seen, true);
+    }
+
+    private CompletableFuture<Answer> get(ClusterState seen, boolean present) {
         Reader reader = new Reader(seen, threads.nanos());
         synchronized (this) {
             readers.add(reader);
             if (answerFor(reader).isEmpty()) {
                 long wait = waitNanos(reader);
-                reader.patient = wait > 0;
-                if (reader.patient) {
+                reader.patient = present || wait > 0;
+                if (!present && wait > 0) {
                     threads.after(wait, () -> stopWaiting(reader));
                 }
                 renewSoon();

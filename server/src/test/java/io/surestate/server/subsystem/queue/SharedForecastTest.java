@@ -1,7 +1,9 @@
 package io.surestate.server.subsystem.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
@@ -43,7 +45,8 @@ class SharedForecastTest extends QueueFixture {
     }
 
     private CompletableFuture<GetQueueResponse> queue() {
-        return queries.queue(cluster.view(), "", 20, true);
+        return queries.queue(
+                cluster.view(), GetQueueRequest.newBuilder().setLimit(20).build());
     }
 
     private CompletableFuture<JobExplanation> explain(String name) {
@@ -98,6 +101,23 @@ class SharedForecastTest extends QueueFixture {
     }
 
     @Test
+    void aJobIsExpectedAfterTheElementsThatAreNoJobsYet() {
+        cluster.submit("sweep", spec -> {
+            spec.setTimeLimitMillis(HOUR_MILLIS)
+                    .setPriority(5)
+                    .getArrayBuilder()
+                    .setIndices("0-2");
+            spec.getGroupsBuilder(0).getResourcesBuilder().setCpuMillicores(2_000);
+        });
+
+        GetQueueResponse queue = answer(queue());
+
+        assertThat(names(queue)).containsExactly("sweep_0", "first");
+        assertThat(queue.getJobs(1).getExpectedStartMillis() - queue.getJobs(0).getExpectedStartMillis())
+                .isEqualTo(3 * HOUR_MILLIS);
+    }
+
+    @Test
     void fiftyReadersShareOneForecastWhichIsDroppedOnceNobodyAsks() {
         SharedForecast shared = shared();
 
@@ -145,10 +165,33 @@ class SharedForecastTest extends QueueFixture {
         CompletableFuture<GetQueueResponse> old = queue();
 
         assertThat(old).isDone();
-        assertThat(names(old.join())).containsExactly("first");
+        assertThat(old.join().getJobsList())
+                .extracting(QueueEntry::getName, QueueEntry::getStartBasis)
+                .containsExactly(
+                        tuple("first", StartBasis.START_BASIS_SIMULATED),
+                        tuple("second", StartBasis.START_BASIS_UNSPECIFIED));
         assertThat(old.join().getForecastAgeMillis()).isEqualTo(1_000);
         run(10_000);
         assertThat(names(answer(queue()))).containsExactly("first", "second");
+    }
+
+    @Test
+    void aCompleteAnswerWaitsForThePresentOrderAndHasEveryReason() {
+        makeForecastsSlow();
+        submit("urgent", 2, 5);
+
+        CompletableFuture<GetQueueResponse> queue = queries.queue(
+                cluster.view(),
+                GetQueueRequest.newBuilder().setLimit(20).setComplete(true).build());
+        assertThat(queue).isNotDone();
+        cpuNanosPerReading = TimeUnit.SECONDS.toNanos(1);
+        run(10_000);
+
+        assertThat(names(answer(queue))).containsExactly("urgent", "first");
+        assertThat(queue.join().getForecastAgeMillis()).isZero();
+        assertThat(queue.join().getJobsList())
+                .allMatch(job -> job.getWaitReason().getCode() == WaitCode.WAIT_CODE_RESOURCES
+                        && !job.getReason().isEmpty());
     }
 
     @Test
@@ -156,7 +199,8 @@ class SharedForecastTest extends QueueFixture {
         makeForecastsSlow();
         submit("second", 2, 0);
 
-        GetQueueResponse counts = answer(queries.queue(cluster.view(), "", 0, true));
+        GetQueueResponse counts = answer(queries.queue(
+                cluster.view(), GetQueueRequest.newBuilder().setLimit(0).build()));
 
         assertThat(counts.getPendingJobs()).isEqualTo(2);
         assertThat(counts.getForecastAgeMillis()).isZero();
@@ -216,7 +260,13 @@ class SharedForecastTest extends QueueFixture {
 
     @Test
     void aReaderCanDoWithoutTheTextsOfReasons() {
-        QueueEntry entry = answer(queries.queue(cluster.view(), "", 20, false)).getJobs(0);
+        QueueEntry entry = answer(queries.queue(
+                        cluster.view(),
+                        GetQueueRequest.newBuilder()
+                                .setLimit(20)
+                                .setOmitReasons(true)
+                                .build()))
+                .getJobs(0);
 
         assertThat(entry.getReason()).isEmpty();
         assertThat(entry.getWaitReason().getCode()).isEqualTo(WaitCode.WAIT_CODE_RESOURCES);
