@@ -18,6 +18,7 @@ import io.surestate.log.v1.Tick;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.JobTimers;
+import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.ledger.Drains;
 import io.surestate.statemachine.node.Leases;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -113,7 +114,7 @@ record Controllers(Driver driver) {
                 .filter(entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING)
                 .count();
         return JobArrays.queued(array).stream()
-                .limit(Math.max(0, Math.max(1, live.size() - pending) - pending))
+                .limit(Math.max(0, NextElements.window(array, live.size() - pending) - pending))
                 .boxed()
                 .toList();
     }

@@ -55,7 +55,8 @@ final class Descriptions {
         List<String> lines = new ArrayList<>();
         lines.add("nodes: "
                 + model.hosts.stream()
-                        .map(host -> host.name() + "(r" + host.rack() + " " + host.gpus() + host.model() + ")")
+                        .map(host -> host.name() + "(r" + host.rack() + " " + host.gpus() + host.model()
+                                + (" " + host.pool()).stripTrailing() + ")")
                         .collect(Collectors.joining(" ")));
         model.state
                 .policy()

@@ -2,8 +2,10 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.TestCluster;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -16,31 +18,38 @@ final class EventGenerator {
     private final Dice dice;
     private final Part part;
     private final int number;
+    /** These events follow the last one, before any that is drawn. */
+    private final Deque<Scenario.Event> following = new ArrayDeque<>();
+
     /** This has an entry for each chance of each kind of event. */
     private final List<Supplier<Scenario.Event>> kinds = new ArrayList<>();
 
     /** @param oneTenant keeps jobs from ending early, from which the tenant's predictions in the other part would learn */
-    EventGenerator(Dice dice, Part part, int number, boolean oneTenant) {
+    EventGenerator(Dice dice, Theme theme, Part part, int number, boolean oneTenant) {
         this.dice = dice;
         this.part = part;
         this.number = number;
-        this.jobs = new JobGenerator(dice, part);
-        add(45, () -> submit(jobs.next()));
+        this.jobs = new JobGenerator(dice, theme, part);
+        int faults = theme == Theme.FAULTS || theme == Theme.BROKEN_SLICES ? 5 : 0;
+        add(theme == Theme.BROKEN_SLICES ? 25 : 45, () -> submit(jobs.next()));
         add(dice.rate(3), this::array);
         add(dice.rate(2), this::service);
-        add(15, this::pass);
+        add(15, () -> pass(dice.of(10, 30, 60, 180, 360, 360, 900, 1_800, 3_600) * 1_000L));
         add(dice.rate(1), () -> new Scenario.Event(-1, EventGenerator::newLeader));
         add(7, () -> onJob(oneTenant ? JobActions::cancel : JobActions::finish));
         add(2, () -> onJob(JobActions::cancel));
         add(dice.rate(3), () -> onJob(JobActions::checkpoint));
-        add(dice.rate(6), () -> onJob(JobActions::crash));
+        add(dice.rate(3) + faults, () -> onJob(JobActions::crash));
         add(dice.rate(3), this::priority);
         add(dice.rate(2), () -> onNode(NodeActions::cordon));
-        add(dice.rate(2), this::drain);
+        add(dice.rate(2) + faults, this::drain);
         add(dice.rate(2), () -> onNode(NodeActions::silence));
-        add(dice.rate(3), () -> onNode(NodeActions::fence));
-        add(4, this::repair);
-        add(dice.rate(3), this::window);
+        add(dice.rate(2) + faults, () -> onNode(NodeActions::fence));
+        add(4 + 2 * faults, this::repair);
+        add(dice.rate(3) + faults, this::window);
+        add(theme == Theme.MAXIMA ? 12 : 2, this::overtaking);
+        add(theme == Theme.BROKEN_SLICES ? 25 : 1, this::brokenSlice);
+        add(theme == Theme.FAULTS ? 12 : 1, this::crashOfSenior);
     }
 
     private void add(int chances, Supplier<Scenario.Event> kind) {
@@ -48,7 +57,7 @@ final class EventGenerator {
     }
 
     Scenario.Event next() {
-        return dice.of(kinds).get();
+        return following.isEmpty() ? dice.of(kinds).get() : following.remove();
     }
 
     private Scenario.Event event(Consumer<Driver> action) {
@@ -68,6 +77,42 @@ final class EventGenerator {
         return admitted(job, actions -> actions.submit(job));
     }
 
+    /** An urgent job has time to get its reservations, and then a small one of its tenant arrives. It may need the whole maximum. */
+    private Scenario.Event overtaking() {
+        Job.Builder urgent = jobs.next().toBuilder();
+        part.tenants().stream()
+                .filter(tenant -> tenant.getName().equals(urgent.getTenant()) && tenant.hasMax())
+                .findFirst()
+                .ifPresent(tenant -> JobGenerator.resize(
+                        urgent, (int) tenant.getMax().getDevices(0).getAmount()));
+        urgent.getSpecBuilder().setPriority(15);
+        following.add(submit(urgent.build()));
+        following.add(pass(6 * TestCluster.MINUTE));
+        following.add(submit(jobs.small(urgent.getTenant()).build()));
+        return submit(jobs.small(urgent.getTenant()).build());
+    }
+
+    /** A slice loses a task for longer than it waits for a replacement. */
+    private Scenario.Event brokenSlice() {
+        following.add(pass(TestCluster.MINUTE / 4));
+        return onJob(JobActions::breakSlice);
+    }
+
+    /** A job restarts after later ones of its tenant have taken what was free, and then any tenant wants a place. */
+    private Scenario.Event crashOfSenior() {
+        Job.Builder senior = jobs.small(dice.of(part.submitters()));
+        senior.getSpecBuilder().getCheckpointBuilder().setIntervalMillis(10 * TestCluster.MINUTE);
+        Job.Builder juniors = jobs.plain().toBuilder().setTenant(senior.getTenant());
+        juniors.getSpecBuilder().getArrayBuilder().setIndices("0-5");
+        following.add(submit(juniors.build()));
+        if (dice.percent(30)) {
+            following.add(window());
+        }
+        following.add(event(driver -> new JobActions(driver).crash(new JobActions.Pick(senior.getName(), 0))));
+        following.add(submit(jobs.plain()));
+        return submit(senior.build());
+    }
+
     private Scenario.Event array() {
         Job.Builder job = jobs.plain().toBuilder();
         job.getSpecBuilder().getArrayBuilder().setIndices("0-" + dice.between(1, 4));
@@ -82,8 +127,7 @@ final class EventGenerator {
         return admitted(template.build(), actions -> actions.createService(template.build(), replicas, minReady));
     }
 
-    private Scenario.Event pass() {
-        long millis = dice.of(10, 30, 60, 180, 360, 360, 900, 1_800, 3_600) * 1_000L;
+    private static Scenario.Event pass(long millis) {
         return new Scenario.Event(-1, driver -> driver.pass(millis));
     }
 

@@ -64,7 +64,10 @@ final class ExhaustiveFit {
                     && spare[i] == spare[i - 1]
                     && ties.get(i).equals(ties.get(i - 1));
             for (Host host : model.hosts) {
-                if (host.holds(tasks[i]) && racks.getOrDefault(ties.get(i), host.rack()) == host.rack()) {
+                List<String> pools = slots.get(i).group().getPoolsList();
+                if (host.holds(tasks[i])
+                        && (pools.isEmpty() || pools.contains(host.pool()))
+                        && racks.getOrDefault(ties.get(i), host.rack()) == host.rack()) {
                     eligible[i] |= host.bit() & model.policy.partition(taker.gang());
                 }
             }

@@ -7,7 +7,9 @@ import java.util.Optional;
 record GuaranteeRule(Findings findings, Model model) {
     /** Checks that a taker which does not fit on what is free cannot preempt either. */
     void checkAtRest(Taker taker) {
-        if (taker.kind() == Taker.Kind.MOVE) {
+        // A gang that has suspect nodes starts on them again within seconds, unless others are free.
+        if (taker.kind() == Taker.Kind.MOVE
+                || taker.gang().status().getRestart().getSuspectNodesCount() > 0) {
             return;
         }
         Check check = switch (taker.kind()) {
@@ -51,6 +53,18 @@ record GuaranteeRule(Findings findings, Model model) {
         return holds;
     }
 
+    /** Returns whether the gang would now rank behind others of its tenant if a restart or a move had cost it its seniority. */
+    private boolean hasRecoveredBesideJuniors(Gang gang) {
+        long place = gang.held().stream().mapToLong(Held::place).min().orElse(0);
+        return model.history.hasRecovered(gang)
+                && model.gangs.stream()
+                        .filter(other -> other.tenant().equals(gang.tenant())
+                                && other.status().getAllocatedMillis()
+                                        < gang.status().getAllocatedMillis())
+                        .flatMap(other -> other.held().stream())
+                        .anyMatch(held -> held.place() > place);
+    }
+
     /** Checks that the victims may be taken, and returns for what they were. A start may add what is free to its minimum size. */
     Optional<Taker> checkPreemption(Step step, Taker taker) {
         Gang gang = taker.gang();
@@ -67,9 +81,7 @@ record GuaranteeRule(Findings findings, Model model) {
         int level = protection.level(step.victims());
         boolean recovered = false;
         for (Gang other : model.gangs) {
-            if (other.running()
-                    && model.history.hasRecovered(other)
-                    && !other.uid().equals(gang.uid())) {
+            if (other.running() && !other.uid().equals(gang.uid()) && hasRecoveredBesideJuniors(other)) {
                 List<Victim> own = step.victims().stream()
                         .filter(victim -> victim.gang().uid().equals(other.uid()))
                         .toList();

@@ -35,6 +35,6 @@ record Held(String id, Slot slot, Host host, long place) {
 
     @Override
     public String toString() {
-        return slot + "@" + host.name() + "#" + place;
+        return slot + "@" + host.name() + (place == 0 ? "" : "#" + place);
     }
 }

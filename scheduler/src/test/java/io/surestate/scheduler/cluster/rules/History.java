@@ -5,11 +5,13 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskRef;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Remembers what the state does not say: what has happened, and the seniority that follows from it. */
 final class History {
@@ -29,6 +32,9 @@ final class History {
     private static final class OfJob {
         /** Maps a group and an index to the place in the order of seniority. */
         final Map<String, Long> places = new HashMap<>();
+
+        /** Holds those of the tasks that a restart or a move has not placed again. */
+        final Map<String, Long> vacant = new HashMap<>();
 
         long seenRevision;
         JobPhase phase = JobPhase.JOB_PHASE_UNSPECIFIED;
@@ -75,12 +81,33 @@ final class History {
                     .allocation(one.getNode(), one.getId())
                     .filter(live -> live.getState() != AllocationState.ALLOCATION_STATE_RELEASING)
                     .isPresent()) {
-                of(one.getTask().getJobUid()).places.computeIfAbsent(key(one), first -> ++lastPlace);
+                enter(one);
             }
         }
     }
 
-    /** A task keeps its place while its gang restarts or moves. It loses it when it leaves the gang, or the job is queued again. */
+    /** An elastic gang may restart with other indexes than it had, which then get the oldest vacant places of their group. */
+    private void enter(Allocation allocation) {
+        TaskRef task = allocation.getTask();
+        OfJob job = of(task.getJobUid());
+        if (job.places.containsKey(key(allocation))) {
+            return;
+        }
+        boolean spare = cluster.state()
+                .job(task.getJobUid())
+                .flatMap(entry -> entry.task(task.getGroup(), task.getIndex()))
+                .isEmpty();
+        Optional<String> vacant = job.vacant.keySet().stream()
+                .filter(key -> !spare && key.startsWith(task.getGroup() + "/"))
+                .min(Comparator.comparing(job.vacant::get));
+        vacant.ifPresent(job.places::remove);
+        job.places.put(key(allocation), vacant.map(job.vacant::remove).orElseGet(() -> ++lastPlace));
+    }
+
+    /**
+     * A task keeps its place while its gang restarts or moves, and a lost one while its slice waits for a replacement. It loses the
+     * place when it leaves the gang, or the job is queued again.
+     */
     private void review(String uid) {
         OfJob job = of(uid);
         Optional<JobEntry> entry = cluster.state().job(uid);
@@ -91,6 +118,22 @@ final class History {
         JobPhase phase = entry.get().job().getStatus().getPhase();
         Set<String> live = new HashSet<>();
         allocations(cluster.state(), entry.get()).forEach(one -> live.add(key(one)));
+        job.vacant.clear();
+        boolean recovers = phase != JobPhase.JOB_PHASE_PENDING
+                && (phase != JobPhase.JOB_PHASE_RUNNING || job.phase != JobPhase.JOB_PHASE_RUNNING);
+        Set<String> kept = new HashSet<>(live);
+        for (Task task : entry.get().tasks()) {
+            String key = task.getGroup() + "/" + task.getIndex();
+            Long place = job.places.get(key);
+            if (place != null && !live.contains(key) && !task.getLeaving()) {
+                if (recovers) {
+                    job.vacant.put(key, place);
+                }
+                if (phase == JobPhase.JOB_PHASE_RUNNING ? sliceRuns(entry.get(), task, live) : recovers) {
+                    kept.add(key);
+                }
+            }
+        }
         if (phase == JobPhase.JOB_PHASE_PENDING) {
             job.queuedMillis = job.phase == phase ? job.queuedMillis : cluster.timeMillis();
             job.recovered = false;
@@ -99,10 +142,15 @@ final class History {
             job.startedMillis = job.phase == phase ? job.startedMillis : cluster.timeMillis();
         } else {
             job.recovered |= job.phase == JobPhase.JOB_PHASE_RUNNING;
-            entry.get().tasks().forEach(task -> live.add(task.getGroup() + "/" + task.getIndex()));
         }
-        job.places.keySet().retainAll(live);
+        job.places.keySet().retainAll(kept);
         job.phase = phase;
+    }
+
+    private static boolean sliceRuns(JobEntry entry, Task task, Set<String> live) {
+        int size = Slot.partSize(entry.group(task.getGroup()).orElseThrow());
+        int first = task.getIndex() / size * size;
+        return IntStream.range(first, first + size).anyMatch(index -> live.contains(task.getGroup() + "/" + index));
     }
 
     private static String key(Allocation allocation) {
@@ -116,6 +164,10 @@ final class History {
     /** Returns the place of a task or a spare in the order of seniority, or 0 if it has none. */
     long place(String uid, Slot slot) {
         return of(uid).places.getOrDefault(slot.group().getName() + "/" + slot.index(), 0L);
+    }
+
+    long lastPlace() {
+        return lastPlace;
     }
 
     /** Returns when the job last began to run, or 0. */

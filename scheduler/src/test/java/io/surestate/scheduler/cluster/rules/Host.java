@@ -10,8 +10,9 @@ import java.util.stream.IntStream;
  * A node of a scenario. Sets of nodes are masks with one {@link #bit} for each.
  *
  * @param part is the independent part of the cluster that has it
+ * @param pool may be empty
  */
-record Host(int number, int rack, String model, int gpus, int part) {
+record Host(int number, int rack, String model, int gpus, int part, String pool) {
     static final int CORES = 8;
 
     static int number(String name) {

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,9 +43,30 @@ final class IndependenceRule {
                         ? Check.PARTS_OF_ONE_TENANT_ARE_INDEPENDENT
                         : Check.PARTS_WITH_OWN_TENANTS_ARE_INDEPENDENT,
                 !diverged,
-                () -> "beside the other part against alone, " + differences + "\n" + Descriptions.of(Model.of(both))
-                        + Descriptions.run("alone", alone));
+                () -> describe(differences, both));
         otherNodes |= !nodes(both).equals(nodes(alone));
+        if (!diverged
+                && !otherNodes
+                && !(holders(both).isEmpty() && holders(alone).isEmpty())) {
+            findings.check(
+                    Check.EACH_PART_HAS_ITS_RESERVATION,
+                    holders(both).equals(holders(alone)),
+                    () -> describe("nodes are reserved for " + holders(both) + " against " + holders(alone), both));
+        }
+    }
+
+    private String describe(String difference, Driver both) {
+        return "beside the other part against alone, " + difference + "\n" + Descriptions.of(Model.of(both))
+                + Descriptions.run("alone", alone);
+    }
+
+    private List<String> holders(Driver driver) {
+        return driver.reservations().stream()
+                .map(BackfillReservation::job)
+                .filter(this::isOfFirstPart)
+                .map(Job::getName)
+                .sorted()
+                .toList();
     }
 
     private boolean isOfFirstPart(Job job) {

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.AmendJob;
@@ -125,6 +126,20 @@ record JobActions(Driver driver) {
                     task,
                     report -> report.setState(TaskState.TASK_STATE_FAILED).setExitCode(1)));
         });
+    }
+
+    /** Fences the node of the last task of an elastic gang that has slices to spare. */
+    void breakSlice(Pick pick) {
+        pick(pick, "last task of", entry -> {
+                    TaskGroup group = entry.job().getSpec().getGroups(0);
+                    return runs(entry)
+                            && Slot.partSize(group) > 1
+                            && placed(entry).size() > Slot.minimum(group);
+                })
+                .map(JobActions::placed)
+                .map(tasks ->
+                        driver.hosts.get(Host.number(tasks.get(tasks.size() - 1).getNode())))
+                .ifPresent(new NodeActions(driver)::fence);
     }
 
     private static void report(VirtualCluster cluster, Task task, Consumer<TaskReport.Builder> content) {

@@ -25,26 +25,28 @@ final class JobGenerator {
     private final int models;
     private final int withoutGpus;
     private final int domainWaits;
+    private final int smallJobs;
     private int count;
 
-    JobGenerator(Dice dice, Part part) {
+    JobGenerator(Dice dice, Theme theme, Part part) {
         this.dice = dice;
         this.part = part;
-        elastic = dice.rate(30);
-        sliced = dice.rate(20);
+        elastic = theme == Theme.BROKEN_SLICES ? 80 : dice.rate(30);
+        sliced = theme == Theme.BROKEN_SLICES ? 80 : dice.rate(15);
         inOneRack = dice.rate(12);
         spares = dice.rate(15);
         groups = dice.rate(10);
         limits = dice.rate(45);
         priorities = dice.rate(40);
-        checkpoints = dice.of(20, 60, 90);
+        checkpoints = theme == Theme.FAULTS ? 90 : dice.rate(40);
+        smallJobs = theme == Theme.SMALL_JOBS ? 70 : 0;
         models = dice.rate(20);
         withoutGpus = part.model().isEmpty() ? dice.rate(5) : 0;
         domainWaits = dice.rate(5);
     }
 
     Job next() {
-        return job(dice.percent(groups) ? 2 : 1, false);
+        return dice.percent(smallJobs) ? plain() : job(dice.percent(groups) ? 2 : 1, false);
     }
 
     Job withGroups() {
@@ -54,6 +56,25 @@ final class JobGenerator {
     /** Returns a small job of fixed size, for an array or a service. */
     Job plain() {
         return job(1, true);
+    }
+
+    /** Returns a job of one GPU. */
+    Job.Builder small(String tenant) {
+        Job.Builder job = plain().toBuilder().setTenant(tenant);
+        resize(job, 1);
+        return job;
+    }
+
+    /** Gives a job one group of small tasks with about so many GPUs. */
+    static void resize(Job.Builder job, int gpus) {
+        TaskGroup.Builder group = job.getSpec().getGroups(0).toBuilder()
+                .clearTopology()
+                .clearMinCount()
+                .clearSpares();
+        int each = gpus > 4 ? 2 : 1;
+        group.setCount(Math.min(8, gpus / each)).getResourcesBuilder().setCpuMillicores(1_000);
+        group.getResourcesBuilder().getDevicesBuilderList().forEach(devices -> devices.setCount(each));
+        job.getSpecBuilder().clearGroups().addGroups(group);
     }
 
     private Job job(int groupCount, boolean plain) {
@@ -100,6 +121,9 @@ final class JobGenerator {
     private TaskGroup group(String name, boolean small, boolean plain) {
         TaskGroup.Builder group = TaskGroup.newBuilder().setName(name).addCommand("train");
         Host typical = dice.of(part.hosts());
+        if (!typical.pool().isEmpty()) {
+            group.addPools(typical.pool());
+        }
         Resources.Builder resources = group.getResourcesBuilder().setCpuMillicores(dice.of(1, 1, 2, 2, 4) * 1_000L);
         if (!dice.percent(withoutGpus)) {
             resources

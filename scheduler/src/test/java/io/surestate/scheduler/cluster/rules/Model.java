@@ -133,7 +133,6 @@ final class Model {
         return gangs.stream()
                 .flatMap(gang -> gang.held().stream())
                 .mapToLong(Held::place)
-                .max()
-                .orElse(0);
+                .reduce(history.lastPlace(), Math::max);
     }
 }

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Generates the tenants and classes of one part. */
-record PolicyGenerator(Dice dice, String prefix, List<Host> hosts) {
+record PolicyGenerator(Dice dice, Theme theme, String prefix, List<Host> hosts) {
     /** Returns a forest of up to three levels, parents first. */
     List<TenantUpdate> tenants() {
         List<TenantUpdate> tenants = new ArrayList<>();
-        int roots = dice.of(1, 2, 2, 3);
+        int roots = theme == Theme.FAULTS ? 2 : dice.of(1, 2, 2, 3);
         for (int root = 0; root < roots; root++) {
             int share = dice.percent(15) ? 0 : dice.between(1, gpus() * 3 / (roots + 2) + 1);
             add(tenants, prefix + "t" + root, "", share, dice.of(List.of("gpu", "gpu", "gpu", "gpu", "cpu", "a")), 1);
@@ -32,12 +32,12 @@ record PolicyGenerator(Dice dice, String prefix, List<Host> hosts) {
         if (share > 0) {
             tenant.setGuaranteed(quota(resource, share));
         }
-        if (dice.percent(25)) {
+        if (dice.percent(theme == Theme.MAXIMA ? 70 : 15)) {
             tenant.setMax(
                     quota(dice.percent(80) ? resource : "b", share + dice.between(share == 0 ? 1 : 0, gpus() / 2)));
         }
         tenants.add(tenant.build());
-        if (depth < 3 && dice.percent(depth == 1 ? 30 : 15)) {
+        if (depth < 3 && dice.percent(depth == 1 && theme != Theme.FAULTS ? 30 : 10)) {
             int first = dice.between(0, share);
             add(tenants, name + "0", name, first, resource, depth + 1);
             add(tenants, name + "1", name, dice.percent(70) ? share - first : 0, resource, depth + 1);

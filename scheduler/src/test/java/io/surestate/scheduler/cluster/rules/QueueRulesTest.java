@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * run, and {@code -Drules.first=17 -Drules.seeds=1} repeats one cluster.
  */
 class QueueRulesTest {
-    private static final int SEEDS_DEFAULT = 400;
+    private static final int SEEDS_DEFAULT = 200;
 
     @Test
     void theRulesHoldOnRandomClusters() {

@@ -23,8 +23,15 @@ record ReasonRule(Findings findings, Driver driver, Dice dice) {
         }
     }
 
-    /** Explains a job that waits at rest, and follows the advice as the manual says: it cancels the job and submits it again. */
+    /**
+     * Explains a job that waits at rest, and follows the advice as the manual says: it cancels the job and submits it again. Sometimes
+     * another job has just lost priority, which can make it a victim.
+     */
     void checkWaitingJob() {
+        if (dice.percent(30)) {
+            new JobActions(driver).setPriority(new JobActions.Pick("", dice.between(0, 999)), -10);
+            driver.pause();
+        }
         List<Gang> waiting = Model.of(driver).waiting().stream()
                 .filter(gang -> !gang.job().hasReplicaOf() && !gang.job().hasElement())
                 .toList();

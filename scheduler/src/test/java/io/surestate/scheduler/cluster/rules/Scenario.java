@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.AcceleratorModel;
+import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
@@ -49,18 +50,24 @@ record Scenario(
             cluster.apply(Envelope.newBuilder()
                     .setSetQueueSettings(SetQueueSettings.newBuilder().setSettings(settings)));
         }
-        PutResources.Builder classes = PutResources.newBuilder();
+        PutResources.Builder resources = PutResources.newBuilder();
         for (Part part : parts) {
+            if (!part.hosts().get(0).pool().isEmpty()) {
+                NodePool.Builder pool =
+                        NodePool.newBuilder().setName(part.hosts().get(0).pool());
+                part.hosts().forEach(host -> pool.addNodes(host.name()));
+                resources.addResources(ResourceKinds.POOL.wrap(ResourceKinds.POOL.admit(pool.build())));
+            }
             part.tenants()
                     .forEach(tenant -> cluster.apply(Envelope.newBuilder()
                             .setPutTenant(
                                     PutTenant.newBuilder().setTenant(tenant).setCreate(true))));
             part.classes()
                     .forEach(one ->
-                            classes.addResources(ResourceKinds.JOB_CLASS.wrap(ResourceKinds.JOB_CLASS.admit(one))));
+                            resources.addResources(ResourceKinds.JOB_CLASS.wrap(ResourceKinds.JOB_CLASS.admit(one))));
         }
-        if (classes.getResourcesCount() > 0) {
-            cluster.apply(Envelope.newBuilder().setPutResources(classes));
+        if (resources.getResourcesCount() > 0) {
+            cluster.apply(Envelope.newBuilder().setPutResources(resources));
         }
         return new Driver(hosts, cluster, mode, observer);
     }

@@ -10,16 +10,22 @@ import java.util.stream.IntStream;
 record ScenarioGenerator(Dice dice) {
     Scenario generate() {
         boolean split = dice.percent(30);
-        boolean byModel = split && dice.percent(40);
+        boolean byModel = split && dice.percent(35);
+        boolean byPool = split && !byModel && dice.percent(30);
         boolean oneTenant = split && dice.percent(35);
-        boolean partitioned = (split && !byModel) || dice.percent(30);
-        List<Host> hosts = hosts(split, byModel);
+        boolean partitioned = (split && !byModel && !byPool) || dice.percent(30);
+        Theme theme = dice.of(List.of(Theme.values()));
+        int least = theme == Theme.BROKEN_SLICES ? 6 : split ? 4 : 3;
+        List<Host> hosts = hosts(dice.between(least, 8), split, byModel, byPool);
         List<Part> parts = new ArrayList<>();
         for (int number = 0; number < (split ? 2 : 1); number++) {
-            parts.add(part(hosts, number, byModel, oneTenant, partitioned));
+            List<Host> own =
+                    hosts.stream().filter(host -> host.part() == parts.size()).toList();
+            PolicyGenerator policy = new PolicyGenerator(dice, theme, number == 0 ? "j" : "k", own);
+            parts.add(part(policy, byModel, oneTenant, partitioned));
         }
         List<EventGenerator> generators = IntStream.range(0, parts.size())
-                .mapToObj(number -> new EventGenerator(dice, parts.get(number), number, oneTenant))
+                .mapToObj(number -> new EventGenerator(dice, theme, parts.get(number), number, oneTenant))
                 .toList();
         List<Scenario.Event> events = new ArrayList<>();
         int count = dice.between(8, 30) + (split ? 8 : 0);
@@ -38,8 +44,7 @@ record ScenarioGenerator(Dice dice) {
                 : QueueSettings.getDefaultInstance();
     }
 
-    private List<Host> hosts(boolean split, boolean byModel) {
-        int count = dice.between(split ? 4 : 3, 8);
+    private List<Host> hosts(int count, boolean split, boolean byModel, boolean byPool) {
         int firstOfSecondPart = split ? dice.between(2, count - 2) : count;
         int rackSize = dice.of(2, 2, 3, 4, 8);
         int ofModelB = dice.rate(25);
@@ -48,21 +53,26 @@ record ScenarioGenerator(Dice dice) {
         for (int number = 0; number < count; number++) {
             int part = number < firstOfSecondPart ? 0 : 1;
             boolean isB = byModel ? part == 1 : dice.percent(ofModelB);
-            hosts.add(new Host(number, number / rackSize, isB ? "b" : "a", dice.percent(small) ? 2 : 4, part));
+            hosts.add(new Host(
+                    number,
+                    number / rackSize,
+                    isB ? "b" : "a",
+                    dice.percent(small) ? 2 : 4,
+                    part,
+                    byPool ? "p" + part : ""));
         }
         return hosts;
     }
 
-    private Part part(List<Host> all, int number, boolean byModel, boolean oneTenant, boolean partitioned) {
-        String prefix = number == 0 ? "j" : "k";
-        List<Host> hosts = all.stream().filter(host -> host.part() == number).toList();
-        PolicyGenerator policy = new PolicyGenerator(dice, prefix, hosts);
+    private Part part(PolicyGenerator policy, boolean byModel, boolean oneTenant, boolean partitioned) {
+        String prefix = policy.prefix();
+        List<Host> hosts = policy.hosts();
         List<TenantUpdate> tenants;
         List<String> submitters = new ArrayList<>();
         if (oneTenant) {
             TenantUpdate.Builder lab =
                     TenantUpdate.newBuilder().setName("lab").setPreemptLowerPriority(dice.percent(50));
-            tenants = number == 0 ? List.of(lab.build()) : List.of();
+            tenants = hosts.get(0).part() == 0 ? List.of(lab.build()) : List.of();
             submitters.add("lab");
         } else {
             tenants = policy.tenants();

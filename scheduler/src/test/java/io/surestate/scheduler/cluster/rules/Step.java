@@ -34,7 +34,7 @@ record Step(Optional<Taker> taker, List<Held> placed, List<Held> givenUp, List<V
         long place = model.newestPlace();
         for (Placement one : planned.getPlacementsList()) {
             Slot slot = new Slot(gang.group(one.getGroup()), one.getIndex());
-            long kept = gang.running() && planned.getMove().isEmpty() ? 0 : model.history.place(gang.uid(), slot);
+            long kept = model.history.place(gang.uid(), slot);
             Host host = model.hosts.get(Host.number(one.getNode()));
             placed.add(new Held(gang.uid() + slot, slot, host, kept == 0 ? ++place : kept));
         }
@@ -64,10 +64,11 @@ record Step(Optional<Taker> taker, List<Held> placed, List<Held> givenUp, List<V
         return placed.stream().allMatch(held -> held.slot().isSpare()) ? Taker.Kind.SPARE : Taker.Kind.GROWTH;
     }
 
-    /** A gang that moves gives up everything, and one that restarts gives up the suspect tasks that it places again. */
+    /** A gang that moves gives up everything, one that restarts its suspect tasks, and any gang what it places again. */
     private static boolean isReplaced(Gang gang, Held held, Taker.Kind kind, List<Held> placed) {
         return !placed.isEmpty()
                 && (kind == Taker.Kind.MOVE
+                        || placed.stream().anyMatch(one -> one.slot().equals(held.slot()))
                         || gang.status()
                                 .getRestart()
                                 .getSuspectNodesList()

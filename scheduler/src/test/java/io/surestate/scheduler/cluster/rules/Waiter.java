@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.Job;
 import java.util.List;
 import java.util.Set;
 
@@ -45,7 +46,9 @@ record Waiter(Model model, Gang gang) {
 
     /** Returns whether {@code reserveAfter} has passed since its submission. */
     boolean isOld() {
-        return gang.job().getCreatedMillis() + model.policy.reserveAfterMillis() <= model.now;
+        Job job = gang.job();
+        long submitted = job.hasElement() ? job.getElement().getArrayCreatedMillis() : job.getCreatedMillis();
+        return submitted + model.policy.reserveAfterMillis() <= model.now;
     }
 
     /** Returns whether {@code reserveAfter} has passed since it last entered the queue. */
