@@ -48,7 +48,7 @@ public final class NodeScope {
 
     /** Returns the scope of all nodes outside these reservation windows. */
     public static NodeScope outside(List<Window> closed) {
-        return of(NodeFilters.ofJob(closed, Set.of(), Optional.empty()));
+        return of(NodeFilters.ofJob(closed, Set.of(), List.of()));
     }
 
     /** Returns its nodes among {@code all} those of the capacity. */

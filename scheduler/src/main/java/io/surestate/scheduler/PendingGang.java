@@ -61,6 +61,11 @@ public record PendingGang(
         return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation, avoided, domainsMax);
     }
 
+    /** Returns a copy in which these tasks and spares have joined. */
+    public PendingGang withJoined(List<Joined> others) {
+        return new PendingGang(jobUid, generation, attempt, variants, others, mayUseReservation, avoided, domainsMax);
+    }
+
     /** Returns a copy that avoids these nodes instead. */
     public PendingGang avoiding(AvoidedNodes nodes) {
         return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, nodes, domainsMax);

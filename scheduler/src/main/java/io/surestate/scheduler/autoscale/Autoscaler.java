@@ -154,7 +154,7 @@ public final class Autoscaler {
                                     .isPresent())
                     .forEach(wanted::add);
         });
-        pass.head().filter(head -> head.start().isPresent()).ifPresent(head -> {
+        pass.reservations().filter(head -> head.start().isPresent()).all().forEach(head -> {
             ReservedNodes reserved = new ReservedNodes(queue, head, pass.bootMillis());
             wakeAt(reserved.dueMillis());
             wanted.addAll(reserved.wanted());

@@ -24,7 +24,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.usage.FewestDomains;
@@ -58,7 +58,7 @@ import java.util.TreeSet;
  */
 final class GrowthPass {
     /** The nodes that a job may not use. */
-    private record Restrictions(List<Window> closed, Set<String> excluded, boolean backfill) {}
+    private record Restrictions(List<Window> closed, Set<String> excluded, List<String> backfill) {}
 
     /** Jobs with equal requests fail to fit for the same reason. */
     private record Request(
@@ -97,7 +97,7 @@ final class GrowthPass {
     /** Maps the uid of an unplaced job to the budget or fabric pool that it lacks. */
     private final Map<String, DomainAccount.Shortage> shortages = new LinkedHashMap<>();
 
-    private Optional<BackfillReservation> head;
+    private BackfillReservations reservations;
 
     /** @param pools the pools, cheapest first */
     GrowthPass(
@@ -117,7 +117,7 @@ final class GrowthPass {
         this.calendar = ReservationCalendar.at(state.policy().reservations(), queue.now())
                 .with(queue.preallocated());
         this.bootMillis = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
-        this.head = queue.head();
+        this.reservations = queue.reservations();
         this.ends = new ImminentEnds(queue, pools);
         this.nextReservation = new NextReservation(state);
         if (queue.selected().isEmpty()) {
@@ -135,9 +135,9 @@ final class GrowthPass {
         return placed;
     }
 
-    /** Returns the backfill reservation, unless its job fits. */
-    Optional<BackfillReservation> head() {
-        return head;
+    /** Returns the backfill reservations of the jobs that do not fit. */
+    BackfillReservations reservations() {
+        return reservations;
     }
 
     /** Returns the longest boot time of the pools. */
@@ -242,7 +242,8 @@ final class GrowthPass {
     }
 
     private void withholdFor(Job blocked, Set<String> excluded) {
-        if (head.isPresent() || queue.head().isEmpty() || untouched.isEmpty()) {
+        // The next reservation of a part is made only after its present head has started.
+        if (reservations.all().size() == queue.reservations().all().size() || untouched.isEmpty()) {
             return;
         }
         Set<String> pools =
@@ -291,7 +292,7 @@ final class GrowthPass {
         if (untouched.removeAll(nodes)) {
             withoutUntouched.clear();
         }
-        head = head.filter(reservation -> !reservation.job().getUid().equals(job.getUid()));
+        reservations = reservations.without(job.getUid());
         return true;
     }
 
@@ -300,9 +301,9 @@ final class GrowthPass {
         return new Restrictions(
                 calendar.closedTo(quota.tree().path(job.getTenant()), limit),
                 excluded,
-                head.filter(other -> !other.job().getUid().equals(job.getUid())
-                                && !other.lendsTo(limit, queue.predict(job).orElse(limit), queue.now() + bootMillis))
-                        .isPresent());
+                reservations
+                        .binding(job, limit, queue.predict(job).orElse(limit), queue.now() + bootMillis)
+                        .uids());
     }
 
     private NodeScope scope(Job job, Restrictions restrictions) {
@@ -311,7 +312,7 @@ final class GrowthPass {
                 same -> NodeScope.of(NodeFilters.ofJob(
                                 same.closed(),
                                 same.excluded(),
-                                head.filter(other -> same.backfill()).map(other -> other.filterFor(job))))
+                                reservations.of(same.backfill()).filtersFor(job)))
                         .filter(node -> !withheld.contains(node)));
     }
 

@@ -6,11 +6,10 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
-import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -38,8 +37,7 @@ record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
                 && BrokenSlices.overdue(state, entry, clusterMillis).stream().anyMatch(slice -> !slice.canLeave());
     }
 
-    /** @param gang is the request without any joined task */
-    Optional<GangPlacement> place(JobEntry entry, PendingGang gang, NodeScope scope, NodeSignals signals) {
+    Optional<GangPlacement> place(JobEntry entry, OpenNodes open, NodeSignals signals) {
         ClusterState state = tracker.state();
         List<Allocation> held = JobFacts.allocations(state, entry);
         List<Allocation> tasks =
@@ -55,8 +53,7 @@ record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
         QuotaAccounts accounts = tracker.rules().accounts(entry.job());
         usage.add(accounts, tracker.held(held), -1, 0);
         scheduler.show(PlacementViews.without(state, signals, PlacementView.Reserved.NOTHING, entry));
-        return new QuotaPlacer(scheduler, tracker)
-                .place(gang, accounts, usage, scope)
+        return open.place(scheduler, Claimant.moving(tracker, entry.job()), usage)
                 .placement()
                 .filter(placed -> placed.getPlacementsList().stream()
                                 .filter(one -> entry.task(one.getGroup(), one.getIndex())

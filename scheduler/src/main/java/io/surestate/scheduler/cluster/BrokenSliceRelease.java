@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -8,17 +9,16 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
-import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.BrokenSlices;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -28,8 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,27 +51,34 @@ final class BrokenSliceRelease {
         this.pending = pending;
     }
 
-    /**
-     * Releases a slice of this gang that could then join again whole.
-     *
-     * @param request makes the gang's request for growth from the tasks that have joined
-     */
-    List<GangPlacement> toMove(
-            JobEntry gang,
-            List<PendingGang.Joined> joined,
-            Function<List<PendingGang.Joined>, PendingGang> request,
-            Supplier<NodeScope> scope,
-            long timestamp) {
+    /** Releases a slice of this gang that could then join again whole. */
+    List<GangPlacement> toMove(JobEntry gang, OpenNodes open) {
+        long timestamp = open.calendar().now();
         if (gang.count(TaskState.TASK_STATE_STOPPING) > 0) {
             // A slice that is leaving has the first claim on what is free.
             return List.of();
         }
         for (Rest rest : rests(gang, timestamp)) {
-            PendingGang without = request.apply(joined.stream()
-                    .filter(task -> !rest.slice().has(task.group(), task.index()))
-                    .toList());
+            Claimant all = Claimant.growing(tracker, gang, timestamp);
+            Claimant without = all.asking(
+                    all.gang()
+                            .withJoined(all.gang().joined().stream()
+                                    .filter(task -> !rest.slice().has(task.group(), task.index()))
+                                    .toList()),
+                    0);
             TaskGroup group = rest.slice().group();
-            long placed = place(views(), List.of(rest), without, tracker.rules().accounts(gang.job()), scope.get())
+            TenantUsage others = tracker.usage().overlay();
+            others.add(
+                    gang.job().getTenant(),
+                    tracker.held(rest.allocations()).amounts().times(-1));
+            Quantities slice = tracker.meter()
+                    .perTask(group.getResources())
+                    .times(group.getTopology().getSliceTasks());
+            // Within its guarantee, the slice joins again whatever is reserved for other tenants.
+            boolean guaranteed = tracker.state().meta().getFeatureLevel() >= FeatureLevels.NOMINATED_GROWTH
+                    && !tracker.rules().isPreemptible(gang.job())
+                    && others.guaranteeLevel(gang.job().getTenant(), slice) > 0;
+            long placed = place(views(), List.of(rest), without, guaranteed ? open.forPreemptionBy(gang.job()) : open)
                     .filter(task ->
                             task.getGroup().equals(group.getName()) && !GroupSize.isSpare(group, task.getIndex()))
                     .count();
@@ -100,10 +105,9 @@ final class BrokenSliceRelease {
         }
         FutureViews views = views();
         for (PendingJobs.Entry job : candidates(calendar.now())) {
-            PendingGang request = job.gang(tracker).smallest();
-            NodeScope scope = OpenNodes.forStart(tracker, job.job(), calendar, input.head());
-            Set<String> nodes = JobFailure.attribute(
-                            job.job(), () -> place(views, rests, request, job.accounts(), scope))
+            Claimant whole = Claimant.starting(tracker, job);
+            Claimant request = whole.asking(whole.gang().smallest(), 0);
+            Set<String> nodes = JobFailure.attribute(job.job(), () -> place(views, rests, request, input.open()))
                     .map(Placement::getNode)
                     .collect(Collectors.toCollection(TreeSet::new));
             List<Rest> wanted = rests.stream()
@@ -111,9 +115,7 @@ final class BrokenSliceRelease {
                     .toList();
             // A job that fits once other tasks have stopped needs no further nodes.
             if (!wanted.isEmpty()
-                    && place(views, List.of(), request, job.accounts(), scope)
-                            .findAny()
-                            .isEmpty()) {
+                    && place(views, List.of(), request, input.open()).findAny().isEmpty()) {
                 return release(wanted.get(0));
             }
         }
@@ -146,16 +148,14 @@ final class BrokenSliceRelease {
         return new FutureViews(tracker.state(), List.of(), true);
     }
 
-    private Stream<Placement> place(
-            FutureViews views, List<Rest> gone, PendingGang request, QuotaAccounts accounts, NodeScope scope) {
+    private Stream<Placement> place(FutureViews views, List<Rest> gone, Claimant request, OpenNodes open) {
         TenantUsage usage = tracker.usage().overlay();
         gone.forEach(rest ->
                 usage.add(tracker.rules().accounts(rest.gang().job()), tracker.held(rest.allocations()), -1, 0));
         scheduler.show(views.after(
                 gone.stream().flatMap(rest -> rest.allocations().stream()).toList()));
-        return new QuotaPlacer(scheduler, tracker)
-                .place(request, accounts, usage, scope).placement().stream()
-                        .flatMap(placed -> placed.getPlacementsList().stream());
+        return open.place(scheduler, request, usage).placement().stream()
+                .flatMap(placed -> placed.getPlacementsList().stream());
     }
 
     /** Releases one slice. That changes its gang's generation, so each further one needs another plan. */

@@ -13,7 +13,7 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.backfill.RunningEnds;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -141,8 +141,8 @@ public final class ClusterQueue {
         BrokenSliceRelease brokenSlices = new BrokenSliceRelease(tracker, pending);
         this.replacements = new Replacements(tracker, scheduler, backoff);
         this.starts = new Starts(parts, options.learns());
-        this.growth = new Growth(tracker, scheduler, backoff, brokenSlices);
-        this.preemptions = new Preemptions(tracker, pending, growth.delays());
+        this.growth = new Growth(parts, backoff, brokenSlices);
+        this.preemptions = new Preemptions(tracker, pending, growth, backoff);
         this.phases = phases(new Successors(tracker, pending), brokenSlices);
     }
 
@@ -154,9 +154,11 @@ public final class ClusterQueue {
                 Phase.starting("preemption", preemptions::preempt).onlyIf(preemptions::isOverdue),
                 Phase.starting("start", starts::start),
                 Phase.atRest("successor", successors::nominate),
+                Phase.atRest("start", new NominatedJobs(parts, backoff)::start),
                 Phase.atRest("broken slice", brokenSlices::forQueuedJob),
                 Phase.atRest("preemption", preemptions::preempt).onlyIf(preemptions::isDue),
-                Phase.atRest("growth", growth::grow));
+                Phase.atRest("growth", growth::grow),
+                Phase.atRest("preemption", preemptions::reclaimForGrowth).onlyIf(preemptions::isDueForGrowth));
     }
 
     /**
@@ -176,7 +178,7 @@ public final class ClusterQueue {
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
                 .forEach(queue::update);
         queue.tracker.setPreallocated(snapshot.preallocated());
-        queue.starts.adopt(snapshot.head());
+        queue.starts.adopt(snapshot.reservations());
         return queue;
     }
 
@@ -185,7 +187,7 @@ public final class ClusterQueue {
         follow(snapshot.state(), snapshot.clusterMillis());
         tracker.resume(snapshot.past().copy());
         tracker.setPreallocated(snapshot.preallocated());
-        starts.adopt(snapshot.head());
+        starts.adopt(snapshot.reservations());
         starts.recheckAll();
     }
 
@@ -210,7 +212,7 @@ public final class ClusterQueue {
             }
         }
         delayed.takeDue(now).forEach(this::reload);
-        noteChange(pending.endDomainWaits(now, head().map(BackfillReservation::job)));
+        noteChange(pending.endDomainWaits(now, reservations()::has));
     }
 
     private void noteChange(boolean changed) {
@@ -254,6 +256,7 @@ public final class ClusterQueue {
             }
         }
         preallocator.update(job);
+        preemptions.follow(job);
         if (status.getFinishedMillis() != 0) {
             finished(job);
         }
@@ -345,7 +348,8 @@ public final class ClusterQueue {
             return Optional.empty();
         }
         ReservationCalendar calendar = advanceCalendar();
-        if (starts.hasNews()) {
+        preemptions.advance(timestamp());
+        if (starts.hasNews() || growth.wakeAt() <= timestamp()) {
             preemptions.reconsider();
         }
         long offers = offers();
@@ -371,7 +375,7 @@ public final class ClusterQueue {
     private Optional<Planned> firstPlan(ReservationCalendar calendar, NodeSignals signals) {
         for (Phase phase : phases) {
             List<GangPlacement> gangs =
-                    phase.planner().apply(new Phase.Input(now, calendar, head(), signals, lastPlanStarted));
+                    phase.planner().apply(new Phase.Input(now, starts.openNodes(calendar), signals, lastPlanStarted));
             if (!gangs.isEmpty()) {
                 return Optional.of(new Planned(phase, gangs));
             }
@@ -425,10 +429,10 @@ public final class ClusterQueue {
      * simulations call this.
      */
     public boolean probeStart(Job job) {
-        Optional<BackfillReservation> before = head();
+        BackfillReservations before = reservations();
         pending.put(job, now);
-        List<GangPlacement> gangs =
-                starts.start(new Phase.Input(now, tracker.calendar(timestamp()), before, NodeSignals.NONE, false));
+        List<GangPlacement> gangs = starts.start(
+                new Phase.Input(now, starts.openNodes(tracker.calendar(timestamp())), NodeSignals.NONE, false));
         if (!gangs.isEmpty()) {
             tracker.released();
         }
@@ -437,9 +441,18 @@ public final class ClusterQueue {
         return gangs.stream().anyMatch(gang -> gang.getJobUid().equals(job.getUid()));
     }
 
-    /** Returns the present backfill reservation. */
-    public Optional<BackfillReservation> head() {
-        return starts.head();
+    /** Returns the present backfill reservations. */
+    public BackfillReservations reservations() {
+        return starts.reservations();
+    }
+
+    /** Returns those that can be in the way of a queued job. */
+    public BackfillReservations reservationsConcerning(Job job) {
+        return pending.named(job.getUid())
+                .map(entry -> reservations()
+                        .concerning(tracker.eligibleNodes()
+                                .contains(entry.requests().nodes(tracker))))
+                .orElseGet(this::reservations);
     }
 
     /** Returns the explainer of why the jobs wait at this moment. Any thread may use it. */
@@ -459,7 +472,7 @@ public final class ClusterQueue {
     /** Returns what other threads may read of this moment. */
     public PublishedQueue published() {
         return new PublishedQueue(
-                waits(), head(), preallocated(), preemptions.blocked().byService(), setAside());
+                waits(), reservations(), preallocated(), preemptions.blocked().byService(), setAside());
     }
 
     /** Returns a job's expected run time in milliseconds, if it is known. Any thread may call this. */
@@ -469,7 +482,7 @@ public final class ClusterQueue {
 
     /** Lists the first {@code limit} of the selected jobs. */
     public QueueSnapshot snapshot(Predicate<Job> selected, int limit) {
-        return new SnapshotBuilder(tracker, pending, timestamp()).build(now, history, head(), selected, limit);
+        return new SnapshotBuilder(tracker, pending, timestamp()).build(now, history, reservations(), selected, limit);
     }
 
     /** Takes a {@link #snapshot} in which the only selected job is one that has not been submitted. */

@@ -6,8 +6,8 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
@@ -45,7 +45,7 @@ final class CordonedStarts {
     }
 
     /** Places the jobs that fit, and takes them out of the queue. */
-    List<GangPlacement> place(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
+    List<GangPlacement> place(OpenNodes open, NodeSignals signals) {
         ClusterState state = tracker.state();
         if (pending.ignoringCordons().isEmpty() || state.cordonedNodes().isEmpty()) {
             failures.clear();
@@ -67,19 +67,13 @@ final class CordonedStarts {
                 break;
             }
             QuotaPlacer.Result result = JobFailure.attribute(
-                    entry.job(),
-                    () -> new QuotaPlacer(scheduler, tracker)
-                            .place(
-                                    entry.gang(tracker),
-                                    entry.accounts(),
-                                    usage,
-                                    OpenNodes.forStart(tracker, entry.job(), calendar, head)));
+                    entry.job(), () -> open.place(scheduler, Claimant.starting(tracker, entry), usage));
             if (result.placement().isEmpty()) {
                 failures.put(entry.job().getUid(), failure(result.violation()));
                 continue;
             }
             GangPlacement gang = result.placement().orElseThrow();
-            usage.add(entry.accounts(), tracker.held(gang), 1, 1);
+
             gangs.add(gang);
             placements += gang.getPlacementsCount();
             if (gangs.size() >= SchedulingPass.GANGS_PER_PLAN_MAX

@@ -1,12 +1,11 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -108,16 +107,19 @@ final class GrowthDelays {
         }
     }
 
+    /** Returns whether the gang waits before it grows. */
+    boolean isDelayed(String uid) {
+        History history = byJob.get(uid);
+        return history != null && history.delayed;
+    }
+
     void forget(String uid) {
         byJob.remove(uid);
     }
 
     /** Returns how long the further tasks take to make up for one pause of the others. */
     private static long paybackMillis(Job job, int size, int gain) {
-        JobSpec spec = job.getSpec();
-        return (spec.hasResizeTimeMillis() ? spec.getResizeTimeMillis() : SchedulingLimits.RESIZE_TIME_MILLIS_DEFAULT)
-                * size
-                / gain;
+        return JobFacts.restartMillis(job.getSpec()) * size / gain;
     }
 
     private static int size(JobEntry entry) {

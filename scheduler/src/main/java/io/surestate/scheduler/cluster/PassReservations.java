@@ -7,13 +7,17 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.backfill.HeadReservations;
+import io.surestate.scheduler.cluster.backfill.ReservedQuota;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
+import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,10 +37,26 @@ final class PassReservations {
     /** This identifies, by the holder of a class limit, the job for which a part of it is reserved. */
     private final Map<String, Long> reservedLimits = new LinkedHashMap<>();
 
-    private Optional<BackfillReservation> head = Optional.empty();
-    private Optional<SearchFailure> headFailure = Optional.empty();
-    private long headKey;
+    private final List<Head> made = new ArrayList<>();
+
+    /** Holds the nodes of the parts that have a head. */
+    private final BitSet closed = new BitSet();
+
+    private final List<ReservedQuota> reservedQuota = new ArrayList<>();
     private long quotaKey;
+
+    /**
+     * The first blocked job of a part.
+     *
+     * @param nodes those that it could ever use
+     * @param key a number other than 0 that identifies what is reserved
+     */
+    record Head(BackfillReservation reservation, SearchFailure failure, BitSet nodes, long key) {
+        boolean concerns(BitSet others) {
+            return nodes.intersects(others)
+                    || !reservation.reserved().consumables().isEmpty();
+        }
+    }
 
     /** Creates reservations that add the quota they reserve to {@code quota}, the usage as the pass sees it. */
     PassReservations(PassParts parts, TenantUsage quota, long now) {
@@ -46,17 +66,39 @@ final class PassReservations {
         this.now = now;
     }
 
-    Optional<BackfillReservation> head() {
-        return head;
+    List<Head> heads() {
+        return made;
     }
 
-    Optional<SearchFailure> headFailure() {
-        return headFailure;
+    /** Returns the heads whose reservations can be in the way of these jobs. */
+    List<Head> headsOf(RequestClass requests) {
+        if (made.isEmpty()) {
+            return made;
+        }
+        BitSet nodes = requests.nodes(tracker);
+        return made.size() == 1 && made.get(0).concerns(nodes)
+                ? made
+                : made.stream().filter(head -> head.concerns(nodes)).toList();
     }
 
-    /** Returns a number other than 0 that identifies what is reserved for the head, if there is a head. */
-    long headKey() {
-        return headKey;
+    /** Returns whether these jobs may still get a reservation, since they share no node with a head. */
+    boolean mayReserve(RequestClass requests) {
+        return made.isEmpty() || !closed.intersects(requests.nodes(tracker));
+    }
+
+    /** Returns whether all nodes of these jobs are in parts that have a head. */
+    boolean isClosed(RequestClass requests) {
+        if (made.isEmpty()) {
+            return false;
+        }
+        BitSet open = (BitSet) requests.nodes(tracker).clone();
+        open.andNot(closed);
+        return open.isEmpty();
+    }
+
+    /** Returns the quota and the parts of class limits that are reserved. */
+    List<ReservedQuota> reservedQuota() {
+        return reservedQuota;
     }
 
     /** Returns a number that identifies the jobs for which quota is reserved, or 0 if there are none. */
@@ -66,7 +108,7 @@ final class PassReservations {
 
     /** Returns whether neither nodes nor quota are reserved. If any are, the order of the queue decides who starts. */
     boolean isEmpty() {
-        return head.isEmpty() && tenantsWithReservedQuota.isEmpty() && reservedLimits.isEmpty();
+        return made.isEmpty() && tenantsWithReservedQuota.isEmpty() && reservedLimits.isEmpty();
     }
 
     /** Returns a number that identifies the jobs for which these class limits are reserved, or 0 if there are none. */
@@ -113,7 +155,7 @@ final class PassReservations {
     private void reserveLimits(PendingJobs.Entry entry, Quantities request, Predicate<ClassLimit> wanted) {
         for (ClassLimit limit : entry.accounts().limits()) {
             if (wanted.test(limit) && reservedLimits.putIfAbsent(limit.holder(), entry.id() + 1) == null) {
-                quota.reserve(limit, request);
+                add(new ReservedQuota(entry.job(), Optional.of(limit), request));
             }
         }
     }
@@ -124,7 +166,7 @@ final class PassReservations {
                 violation.resource(), Math.max(0, violation.requested() - known.clamped(violation.resource()))));
     }
 
-    /** Reserves what a job lacked when its search failed, and returns whether that makes it the head. */
+    /** Reserves what a job lacked when its search failed, and returns whether that makes it the head of its part. */
     boolean reserve(PendingJobs.Entry entry, SearchFailure failure, List<PlannedGang> planned, boolean tentative) {
         if (failure.violation().isPresent()) {
             overQuota(entry, failure.violation().get());
@@ -134,12 +176,13 @@ final class PassReservations {
             // Reserving nodes would not give the job a channel.
             return false;
         }
-        head = heads.reserve(entry, planned, now, tentative);
+        Optional<BackfillReservation> head = heads.reserve(entry, planned, now, tentative);
         if (head.isEmpty()) {
             return false;
         }
-        headFailure = Optional.of(failure);
-        headKey = head.get().reserved().hashCode() | 1L << Integer.SIZE;
+        BitSet nodes = entry.requests().nodes(tracker);
+        made.add(new Head(head.get(), failure, nodes, head.get().reserved().hashCode() | 1L << Integer.SIZE));
+        closed.or(nodes);
         if (tracker.tree().hasMaximum(entry.job().getTenant())) {
             reserveQuota(entry, entry.requests().grant(tracker).least());
         }
@@ -165,19 +208,25 @@ final class PassReservations {
     }
 
     private void reserveQuota(PendingJobs.Entry entry, Quantities request) {
-        quota.add(entry.job().getTenant(), request);
+        add(new ReservedQuota(entry.job(), Optional.empty(), request));
         quotaKey = 31 * quotaKey + entry.id() + 1;
+    }
+
+    private void add(ReservedQuota reserved) {
+        reserved.addTo(quota);
+        reservedQuota.add(reserved);
     }
 
     /**
      * Returns whether the gang backfills reserved nodes and also takes others. The head could then reserve those
      * instead of free ones, so the pass ends and the next one reserves again.
      */
-    boolean isPartlyLent(QueuedJob job, GangPlacement placement) {
+    boolean isPartlyLent(RequestClass requests, QueuedJob job, GangPlacement placement) {
         return placement.getPlacementsCount() > 1
-                && head.filter(reservation -> reservation.lendsTo(job.requested(), job.predicted(), now))
-                        .filter(reservation -> !placement.getPlacementsList().stream()
-                                .allMatch(task -> reservation.reserved().nodes().contains(task.getNode())))
-                        .isPresent();
+                && headsOf(requests).stream()
+                        .map(Head::reservation)
+                        .filter(reservation -> reservation.lendsTo(job.requested(), job.predicted(), now))
+                        .anyMatch(reservation -> !placement.getPlacementsList().stream()
+                                .allMatch(task -> reservation.reserved().nodes().contains(task.getNode())));
     }
 }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -24,7 +25,7 @@ final class PassRestrictions {
     /**
      * Names what a job may not use. Scopes and failures are cached under this key.
      *
-     * @param backfill identifies the excluded backfill reservation, or is 0
+     * @param backfill identifies the excluded backfill reservations, or is 0
      * @param quota identifies the jobs for which quota is reserved
      */
     record Key(List<String> windows, long backfill, long quota) {
@@ -42,7 +43,7 @@ final class PassRestrictions {
             return Long.hashCode(31 * backfill + quota) + (windows.isEmpty() ? 0 : windows.hashCode());
         }
 
-        /** Returns whether the job must stay off the backfill reservation. */
+        /** Returns whether the job must stay off a backfill reservation. */
         boolean isBehindHead() {
             return backfill != 0;
         }
@@ -65,14 +66,27 @@ final class PassRestrictions {
     }
 
     private Key of(RequestClass requests, long limit, long predicted) {
-        List<Window> closed = closedTo(requests, limit);
-        return new Key(
-                names(closed), isBehindHead(limit, predicted) ? reservations.headKey() : 0, reservations.quotaKey());
+        long backfill = 0;
+        for (PassReservations.Head head : reservations.headsOf(requests)) {
+            backfill = head.reservation().lendsTo(limit, predicted, now) ? backfill : 31 * backfill + head.key();
+        }
+        return new Key(names(closedTo(requests, limit)), backfill, reservations.quotaKey());
     }
 
-    private boolean isBehindHead(long limit, long predicted) {
-        Optional<BackfillReservation> head = reservations.head();
-        return head.isPresent() && !head.get().lendsTo(limit, predicted, now);
+    /** Returns the backfill reservations on the nodes of this class that the job may not use. */
+    BackfillReservations binding(RequestClass requests, QueuedJob job) {
+        return backfill(requests).filter(one -> !one.lendsTo(job.requested(), job.predicted(), now));
+    }
+
+    /** Returns those that it may use. */
+    BackfillReservations lent(RequestClass requests, QueuedJob job) {
+        return backfill(requests).filter(one -> one.lendsTo(job.requested(), job.predicted(), now));
+    }
+
+    private BackfillReservations backfill(RequestClass requests) {
+        return new BackfillReservations(reservations.headsOf(requests).stream()
+                .map(PassReservations.Head::reservation)
+                .toList());
     }
 
     /** Returns the windows that a job of this class and time limit would overlap, and may not use. */
@@ -108,24 +122,29 @@ final class PassRestrictions {
 
     /** Returns a test of whether all jobs of the class within a range are known not to fit. */
     Predicate<JobRange> blocked(RequestClass requests) {
-        if (!calendar.windows().isEmpty()) {
+        List<PassReservations.Head> heads = reservations.headsOf(requests);
+        if (!calendar.windows().isEmpty() || heads.size() > 1) {
             return range -> {
                 Key shortest = shortest(requests, range);
                 Key longest = longest(requests, range);
                 return shortest.windows().equals(longest.windows())
+                        && (heads.size() <= 1 || shortest.backfill() == longest.backfill())
                         && isBlocked(requests, shortest)
                         && isBlocked(requests, longest);
             };
         }
-        // Without windows there are only two keys, so each is looked up once.
+        // With one head and no windows there are only two keys, so each is looked up once.
         boolean ifLent = isBlocked(requests, new Key(List.of(), 0, reservations.quotaKey()));
-        boolean ifBehind = isBlocked(requests, new Key(List.of(), reservations.headKey(), reservations.quotaKey()));
+        boolean ifBehind = heads.isEmpty()
+                ? ifLent
+                : isBlocked(requests, new Key(List.of(), heads.get(0).key(), reservations.quotaKey()));
         if (ifLent == ifBehind) {
             return ifLent ? JobRange.ALL : JobRange.NONE;
         }
+        BackfillReservation head = heads.get(0).reservation();
         return ifLent
-                ? range -> !isBehindHead(range.requestedMax(), range.predictedMax())
-                : range -> isBehindHead(range.requestedMin(), range.predictedMin());
+                ? range -> head.lendsTo(range.requestedMax(), range.predictedMax(), now)
+                : range -> !head.lendsTo(range.requestedMin(), range.predictedMin(), now);
     }
 
     /** Returns the known failure of the class's jobs within a range, if they all have the same restrictions. */
@@ -148,7 +167,7 @@ final class PassRestrictions {
     List<Long> lowerLimits(RequestClass requests, QueuedJob job, JobSpec spec) {
         return Stream.concat(
                         closedTo(requests, job.requested()).stream().map(Window::start),
-                        reservations.head().stream()
+                        backfill(requests).all().stream()
                                 .flatMap(reservation ->
                                         reservation.start().stream().boxed()))
                 .map(start -> Math.min(start - now, JobLimits.TIME_LIMIT_MILLIS_MAX))

@@ -9,6 +9,8 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
@@ -16,7 +18,6 @@ import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.filter.ImexFilter;
-import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
@@ -71,15 +72,15 @@ final class PassSearch {
             parts.scheduler().show(parts.views().of(tracker.state(), tracker.nodes(), signals));
         }
         long began = parts.budget().nanos();
-        NodeScope permitted = permitted(entry, job.requested(), key);
-        QuotaPlacer.Result result = place(entry, job.requested(), key, permitted, now);
+        NodeScope permitted = permitted(entry, job, key);
+        QuotaPlacer.Result result = place(entry, job, key, permitted, now);
         if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
             // The jobs of other users may well fit.
             parts.budget().failed(requests);
             entry.limited()
                     .holdBack(result.violation().orElseThrow(), tracker, reservations.limitKey(entry.accounts()));
         } else if (result.placement().isEmpty()) {
-            failed(entry, job.requested(), key, permitted, result.violation());
+            failed(entry, job, key, permitted, result.violation());
         } else {
             requests.placed(tracker.inventoryChangeCount());
             replicas.placed(entry.job(), result.placement().get());
@@ -99,22 +100,18 @@ final class PassSearch {
         return recorded.build();
     }
 
-    private NodeScope permitted(PendingJobs.Entry entry, long limit, PassRestrictions.Key key) {
+    /** Jobs share this scope, so each gang brings its own failed nodes. */
+    private NodeScope permitted(PendingJobs.Entry entry, QueuedJob job, PassRestrictions.Key key) {
         return scopes.computeIfAbsent(
                 key,
-                same -> NodeScope.of(NodeFilters.ofJob(
-                        restrictions.closedTo(entry.requests(), limit),
-                        // Jobs share this scope; each gang brings its own failed nodes.
-                        Set.of(),
-                        reservations
-                                .head()
-                                .filter(reservation -> key.isBehindHead())
-                                .map(reservation -> reservation.filterFor(entry.job())))));
+                same -> OpenNodes.outside(
+                        restrictions.closedTo(entry.requests(), job.requested()),
+                        restrictions.binding(entry.requests(), job)));
     }
 
     /** Tries the preferred nodes, then all permitted ones, and then the tenant's pre-allocations. */
     private QuotaPlacer.Result place(
-            PendingJobs.Entry entry, long limit, PassRestrictions.Key key, NodeScope permitted, long now) {
+            PendingJobs.Entry entry, QueuedJob job, PassRestrictions.Key key, NodeScope permitted, long now) {
         RequestClass requests = entry.requests();
         NodeScope scope = tracker.imex().narrow(tracker.state(), entry.job(), permitted);
         QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
@@ -122,7 +119,7 @@ final class PassSearch {
         PendingGang gang = entry.gang(tracker);
         List<NodeScope> first = new ArrayList<>();
         if (requests.rigid && gang.avoided().disfavored().isEmpty()) {
-            preferred(requests, key, scope).ifPresent(first::add);
+            preferred(requests, job, scope).ifPresent(first::add);
             first.addAll(replicas.preferred(entry.job(), scope));
             first.addAll(entry.hasImages() ? imageLocality.preferred(entry.job().getSpec(), scope) : List.of());
         }
@@ -147,7 +144,7 @@ final class PassSearch {
         }
         QuotaPlacer.Result result = placer.place(gang, entry.accounts(), quota, scope);
         if (result.placement().isEmpty() && key.isBehindHead()) {
-            result = preallocated(requests, limit)
+            result = preallocated(requests, job)
                     .map(nodes -> tracker.imex().narrow(tracker.state(), entry.job(), nodes))
                     .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
                     .filter(tried -> tried.placement().isPresent())
@@ -160,33 +157,33 @@ final class PassSearch {
      * Returns the nodes of the tenant's active pre-allocations. They are within its guarantee, which overrides the
      * backfill reservation of another tenant.
      */
-    private Optional<NodeScope> preallocated(RequestClass requests, long limit) {
+    private Optional<NodeScope> preallocated(RequestClass requests, QueuedJob job) {
         List<Window> own = restrictions.activeWindows(
                 window -> window.preallocated() && window.admits(List.of(requests.tenant())));
-        return reservations
-                .head()
-                .filter(other -> !own.isEmpty() && !other.job().getTenant().equals(requests.tenant()))
-                .map(other -> NodeScope.outside(restrictions.closedTo(requests, limit))
-                        .without(new Reserved(Set.of(), other.reserved().consumables()))
-                        .filter(node -> own.stream().anyMatch(window -> window.hasNode(node))));
+        BackfillReservations binding = restrictions.binding(requests, job);
+        if (own.isEmpty()
+                || binding.all().stream()
+                        .anyMatch(other -> other.job().getTenant().equals(requests.tenant()))) {
+            return Optional.empty();
+        }
+        return Optional.of(NodeScope.outside(restrictions.closedTo(requests, job.requested()))
+                .without(new Reserved(Set.of(), binding.reserved().consumables()))
+                .filter(node -> own.stream().anyMatch(window -> window.hasNode(node))));
     }
 
     /**
      * Returns the reserved nodes that this job may use and most others may not. It tries them first, so that the others
      * find free nodes.
      */
-    private Optional<NodeScope> preferred(RequestClass requests, PassRestrictions.Key key, NodeScope scope) {
+    private Optional<NodeScope> preferred(RequestClass requests, QueuedJob job, NodeScope scope) {
         List<Window> own = ownWindows(requests);
-        Set<String> lent = reservations
-                .head()
-                .filter(reservation -> !key.isBehindHead())
-                .map(reservation -> reservation.reserved().nodes())
-                .orElse(Set.of());
+        BackfillReservations lending = restrictions.lent(requests, job);
+        Set<String> lent = lending.reserved().nodes();
         if (own.isEmpty() && lent.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(preferredScopes.computeIfAbsent(
-                List.of(scope, PassRestrictions.names(own), lent.size()),
+                List.of(scope, PassRestrictions.names(own), lending.uids()),
                 same -> own.isEmpty()
                         ? scope.within(lent)
                         : scope.filter(
@@ -199,7 +196,7 @@ final class PassSearch {
 
     private void failed(
             PendingJobs.Entry entry,
-            long limit,
+            QueuedJob job,
             PassRestrictions.Key key,
             NodeScope scope,
             Optional<TenantUsage.Violation> violation) {
@@ -211,9 +208,9 @@ final class PassSearch {
                     parts.planner().probeEmptyCluster(entry) ? -1 : tracker.inventoryChangeCount();
         }
         SearchFailure.Limits limits = new SearchFailure.Limits(
-                key.isBehindHead(),
+                restrictions.binding(requests, job).uids(),
                 violation.isPresent() ? 0 : entry.gang(tracker).domainsMax(),
-                restrictions.closedTo(requests, limit),
+                restrictions.closedTo(requests, job.requested()),
                 restrictions.closedTo(requests, JobFacts.limit(entry.job())),
                 requests.excluded);
         requests.failed(

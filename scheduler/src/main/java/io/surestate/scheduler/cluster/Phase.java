@@ -2,10 +2,9 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.view.NodeSignals;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -20,15 +19,14 @@ record Phase(String name, boolean startsJobs, Function<Input, List<GangPlacement
     /**
      * What a phase plans from, besides the state.
      *
-     * @param head the backfill reservation, as the earlier phases have left it
+     * @param open is what the windows and the reservations leave, as of the last pass
      * @param followsStart whether the previous plan started jobs. While that goes on, the phases behind the starts get no turn
      */
-    record Input(
-            long clusterMillis,
-            ReservationCalendar calendar,
-            Optional<BackfillReservation> head,
-            NodeSignals signals,
-            boolean followsStart) {}
+    record Input(long clusterMillis, OpenNodes open, NodeSignals signals, boolean followsStart) {
+        ReservationCalendar calendar() {
+            return open.calendar();
+        }
+    }
 
     static Phase starting(String name, Function<Input, List<GangPlacement>> planner) {
         return new Phase(name, true, planner);

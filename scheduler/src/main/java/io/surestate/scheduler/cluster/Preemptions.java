@@ -1,68 +1,140 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.preemption.BlockedPreemptions;
 import io.surestate.scheduler.cluster.preemption.Preemptor;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 
-/** The phase that makes room by preemption. It decides when {@link Preemptor} gets a turn. Times are cluster time. Not thread-safe. */
+/** The phases that make room by preemption. They decide when {@link Preemptor} gets a turn. Times are cluster time. Not thread-safe. */
 final class Preemptions {
     /** While jobs keep starting, preemption gets a turn this often. It also waits so long after a failed attempt. */
     private static final long INTERVAL_MILLIS = 500;
 
     private final UsageTracker tracker;
-    private final PendingJobs pending;
     private final Preemptor preemptor;
-    private final GrowthDelays growthDelays;
+    private final Growth growth;
+    private final PlanBackoff backoff;
+    private final Turns forStarts = new Turns();
+    private final Turns forGrowth = new Turns();
 
-    private boolean wanted;
-    private long nextTurnAt;
+    /** Holds the priority of each running job. */
+    private final Map<String, Integer> priorities = new LinkedHashMap<>();
 
-    Preemptions(UsageTracker tracker, PendingJobs pending, GrowthDelays growthDelays) {
+    /** Knows when one of the phases has its next turn. */
+    private final class Turns {
+        boolean wanted;
+        long nextAt;
+
+        long dueMillis() {
+            return wanted ? nextAt : Long.MAX_VALUE;
+        }
+
+        List<GangPlacement> taken(Preemptor.Turn turn, long now) {
+            growth.delays().preempting(tracker.state(), turn.gangs(), now);
+            wanted = !turn.gangs().isEmpty() || turn.unfinished();
+            nextAt = now + (turn.gangs().isEmpty() ? INTERVAL_MILLIS : 0);
+            return turn.gangs();
+        }
+    }
+
+    Preemptions(UsageTracker tracker, PendingJobs pending, Growth growth, PlanBackoff backoff) {
         this.tracker = tracker;
-        this.pending = pending;
         this.preemptor = new Preemptor(tracker, pending);
-        this.growthDelays = growthDelays;
+        this.growth = growth;
+        this.backoff = backoff;
+    }
+
+    /** Takes the latest version of a job. One that runs with another priority may have become a victim. */
+    void follow(Job job) {
+        int priority = job.getSpec().getPriority();
+        JobPhase phase = job.getStatus().getPhase();
+        if (phase != JobPhase.JOB_PHASE_RUNNING) {
+            priorities.remove(job.getUid());
+        } else if (Objects.requireNonNullElse(priorities.put(job.getUid(), priority), priority) != priority) {
+            tracker.released();
+        }
+    }
+
+    /** Notes the time, at which a minimum run time may have ended. */
+    void advance(long timestamp) {
+        preemptor.endProtection(timestamp);
     }
 
     /** Notes a change after which a preemption may be possible. */
     void reconsider() {
-        wanted |= !tracker.tree().created().isEmpty()
+        boolean hasTenants = !tracker.tree().created().isEmpty();
+        forStarts.wanted |= hasTenants
                 || tracker.rules().hasPreemption()
                 || !tracker.state().policy().reservations().isEmpty();
+        forGrowth.wanted |= hasTenants && !tracker.state().growing().isEmpty();
     }
 
     /** Returns when the next turn is, or {@link Long#MAX_VALUE} if none is wanted. */
     long dueMillis() {
-        return wanted ? nextTurnAt : Long.MAX_VALUE;
+        long until = preemptor.protectedUntil();
+        return Math.min(
+                Math.min(forStarts.dueMillis(), forGrowth.dueMillis()),
+                until == Long.MAX_VALUE ? until : until - tracker.state().meta().getWallOffsetMillis());
     }
 
     boolean isDue(Phase.Input input) {
-        return dueMillis() <= input.clusterMillis();
+        return forStarts.dueMillis() <= input.clusterMillis();
     }
 
     /** Returns whether starts have kept preemption from its turn for a whole interval. */
     boolean isOverdue(Phase.Input input) {
-        return input.followsStart() && dueMillis() <= input.clusterMillis() - INTERVAL_MILLIS;
+        return input.followsStart() && forStarts.dueMillis() <= input.clusterMillis() - INTERVAL_MILLIS;
     }
 
     List<GangPlacement> preempt(Phase.Input input) {
         List<GangPlacement> cleared = preemptor.clearReservedNodes(input.calendar());
-        List<GangPlacement> gangs = cleared.isEmpty()
-                ? pending.dequeue(preemptor.preempt(input.calendar(), input.head()).stream()
-                        .toList())
-                : cleared;
-        growthDelays.preempting(tracker.state(), gangs, input.clusterMillis());
-        wanted = !gangs.isEmpty() || preemptor.isUnfinished();
-        nextTurnAt = input.clusterMillis() + (gangs.isEmpty() ? INTERVAL_MILLIS : 0);
-        return gangs;
+        return forStarts.taken(
+                cleared.isEmpty()
+                        ? preemptor.forStarts(input.open(), lacking(input, JobEntry::wantsReplacements))
+                        : new Preemptor.Turn(cleared, true),
+                input.clusterMillis());
+    }
+
+    boolean isDueForGrowth(Phase.Input input) {
+        return forGrowth.dueMillis() <= input.clusterMillis();
+    }
+
+    List<GangPlacement> reclaimForGrowth(Phase.Input input) {
+        return forGrowth.taken(
+                preemptor.forGrowth(
+                        () -> growth.openNodes(input),
+                        lacking(input, entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING),
+                        growth.delays()::isDelayed),
+                input.clusterMillis());
+    }
+
+    /** Returns some of the gangs that lack tasks or spares, by priority. */
+    private List<JobEntry> lacking(Phase.Input input, Predicate<JobEntry> wanted) {
+        ClusterState state = tracker.state();
+        return state.growing().stream()
+                .filter(any -> state.meta().getFeatureLevel() >= FeatureLevels.NOMINATED_GROWTH)
+                .filter(next -> backoff.untilMillis(next.uid()) <= input.clusterMillis())
+                .flatMap(next -> state.job(next.uid()).stream())
+                .filter(entry -> JobFacts.isOwn(entry.job()) && wanted.test(entry))
+                .toList();
     }
 
     /** Waits an interval, because the ledger has refused a plan. */
     void backOff(long now) {
-        nextTurnAt = now + INTERVAL_MILLIS;
+        forStarts.nextAt = now + INTERVAL_MILLIS;
+        forGrowth.nextAt = now + INTERVAL_MILLIS;
     }
 
     void forget(String uid) {

@@ -5,14 +5,13 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,7 +32,7 @@ public record QueueSnapshot(
         long clusterMillis,
         RunHistory history,
         DecayedUsage past,
-        Optional<BackfillReservation> head,
+        BackfillReservations reservations,
         List<PreallocatedNodes> preallocated,
         List<Position> first,
         List<Position> selected,
@@ -52,13 +51,22 @@ public record QueueSnapshot(
     /** Returns the same queue on a later state. */
     public QueueSnapshot withState(ClusterState later) {
         return new QueueSnapshot(
-                later, clusterMillis, history, past, head, preallocated, first, selected, selectedJobs, tenants);
+                later,
+                clusterMillis,
+                history,
+                past,
+                reservations,
+                preallocated,
+                first,
+                selected,
+                selectedJobs,
+                tenants);
     }
 
     /** Returns the same queue with other jobs selected. */
     public QueueSnapshot withSelected(List<Position> jobs) {
         return new QueueSnapshot(
-                state, clusterMillis, history, past, head, preallocated, first, jobs, jobs.size(), tenants);
+                state, clusterMillis, history, past, reservations, preallocated, first, jobs, jobs.size(), tenants);
     }
 
     /** Returns the timestamp at which the snapshot was taken. */

@@ -1,25 +1,17 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.Device;
-import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobSpec;
-import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
-import io.surestate.scheduler.cluster.pending.SuspectNodes;
-import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
-import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
@@ -39,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * Places the missing tasks of gangs that restart in place. They come before the queue, since their other nodes are idle
- * meanwhile, and yield only to the backfill reservation of a job with a higher priority. If a task's domain has no room
+ * meanwhile. If a task's domain has no room
  * for it, the tasks that must share that domain move with it. Not thread-safe.
  */
 final class Replacements {
@@ -76,8 +68,8 @@ final class Replacements {
                 wakeAt = Math.min(wakeAt, due);
                 continue;
             }
-            Optional<GangPlacement> placed = JobFailure.attribute(
-                    entry.job(), () -> place(entry.job(), scope(entry, calendar, input.head()), input.signals()));
+            Optional<GangPlacement> placed =
+                    JobFailure.attribute(entry.job(), () -> place(entry.job(), input.open(), input.signals()));
             if (placed.isPresent()) {
                 return List.of(placed.get());
             }
@@ -85,14 +77,7 @@ final class Replacements {
         return List.of();
     }
 
-    private NodeScope scope(JobEntry entry, ReservationCalendar calendar, Optional<BackfillReservation> head) {
-        Job job = entry.job();
-        Optional<BackfillReservation> binding = head.filter(
-                other -> other.job().getSpec().getPriority() > job.getSpec().getPriority());
-        return OpenNodes.forGrowth(tracker, entry, JobFacts.limit(job), calendar, binding);
-    }
-
-    private Optional<GangPlacement> place(Job job, NodeScope scope, NodeSignals signals) {
+    private Optional<GangPlacement> place(Job job, OpenNodes open, NodeSignals signals) {
         ClusterState state = tracker.state();
         List<Allocation> nominated = List.copyOf(state.nominatedFor(job.getUid()));
         List<Allocation> suspect = nominated.stream()
@@ -100,10 +85,10 @@ final class Replacements {
                 .toList();
         List<Allocation> kept = without(nominated, suspect);
         Optional<GangPlacement> placed =
-                placeIn(PlacementViews.of(state, signals, Reserved.NOTHING), job, kept, suspect, scope);
+                placeIn(PlacementViews.of(state, signals, Reserved.NOTHING), job, kept, suspect, open);
         if (placed.isEmpty() && !suspect.isEmpty()) {
             // Its suspect nominations may hold the last of a budget, a fabric pool or a licence.
-            placed = placeIn(viewWithout(suspect), job, kept, suspect, scope);
+            placed = placeIn(viewWithout(suspect), job, kept, suspect, open);
         }
         if (state.meta().getFeatureLevel() < FeatureLevels.MOVED_SLICES) {
             return placed;
@@ -115,7 +100,7 @@ final class Replacements {
                     job,
                     without(kept, moving),
                     Stream.concat(moving.stream(), suspect.stream()).toList(),
-                    scope);
+                    open);
             if (moved.isPresent()) {
                 return moved;
             }
@@ -124,8 +109,8 @@ final class Replacements {
     }
 
     /** Gives up allocations only for a placement that completes the gang. */
-    private Optional<GangPlacement> move(Job job, List<Allocation> kept, List<Allocation> givenUp, NodeScope scope) {
-        return placeIn(viewWithout(givenUp), job, kept, givenUp, scope)
+    private Optional<GangPlacement> move(Job job, List<Allocation> kept, List<Allocation> givenUp, OpenNodes open) {
+        return placeIn(viewWithout(givenUp), job, kept, givenUp, open)
                 .filter(gang -> new MissingTasks(job.getSpec(), kept, Optional.of(gang)).isEmpty())
                 .map(gang -> gang.toBuilder()
                         .addAllEvictions(JobFacts.evictions(givenUp, ""))
@@ -133,13 +118,12 @@ final class Replacements {
     }
 
     private Optional<GangPlacement> placeIn(
-            PlacementView view, Job job, List<Allocation> kept, List<Allocation> givenUp, NodeScope scope) {
+            PlacementView view, Job job, List<Allocation> kept, List<Allocation> givenUp, OpenNodes open) {
         TenantUsage usage = tracker.usage().overlay();
         QuotaAccounts accounts = tracker.rules().accounts(job);
         usage.add(accounts, tracker.held(givenUp), -1, 0);
         scheduler.show(view);
-        return new QuotaPlacer(scheduler, tracker)
-                .place(gang(job, kept), accounts, usage, scope)
+        return open.place(scheduler, Claimant.replacing(tracker, job, kept), usage)
                 .placement();
     }
 
@@ -150,49 +134,5 @@ final class Replacements {
     private static List<Allocation> without(List<Allocation> all, List<Allocation> some) {
         Set<String> ids = some.stream().map(Allocation::getId).collect(Collectors.toCollection(TreeSet::new));
         return all.stream().filter(one -> !ids.contains(one.getId())).toList();
-    }
-
-    /** Describes the gang at its minimum size. Further tasks and spares join once it runs. */
-    private PendingGang gang(Job job, List<Allocation> kept) {
-        Set<String> excluded = new TreeSet<>(SuspectNodes.forGrowth(job));
-        excluded.addAll(job.getStatus().getRestart().getSuspectNodesList());
-        List<JobSpec> variants = tracker.state().accelerators().alternatives(job.getSpec());
-        return new PendingGang(
-                        job.getUid(),
-                        job.getGeneration(),
-                        job.getStatus().getAttempt(),
-                        variants.stream()
-                                .filter(variant ->
-                                        variants.size() == 1 || kept.stream().allMatch(one -> isOf(variant, one)))
-                                .toList(),
-                        kept.stream()
-                                .map(one -> new PendingGang.Joined(
-                                        one.getTask().getGroup(), one.getTask().getIndex(), one.getNode()))
-                                .toList(),
-                        true,
-                        new AvoidedNodes(
-                                excluded,
-                                List.of(),
-                                JobGrant.of(tracker.state(), job).oversized(),
-                                tracker.hungPaths().filterFor(job)))
-                .smallest();
-    }
-
-    /**
-     * Returns whether an allocation has the devices that this alternative asks for, so that the gang does not mix
-     * models.
-     */
-    private boolean isOf(JobSpec variant, Allocation kept) {
-        Set<Integer> ordinals = kept.getClaim().getDevicesList().stream()
-                .map(DeviceShare::getOrdinal)
-                .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> models = tracker.spec(kept.getNode()).getDevicesList().stream()
-                .filter(device -> ordinals.contains(device.getOrdinal()))
-                .map(Device::getModel)
-                .collect(Collectors.toCollection(TreeSet::new));
-        return variant.getGroupsList().stream()
-                .filter(group -> group.getName().equals(kept.getTask().getGroup()))
-                .flatMap(group -> group.getResources().getDevicesList().stream())
-                .allMatch(request -> request.getModel().isEmpty() || models.contains(request.getModel()));
     }
 }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
@@ -61,6 +62,7 @@ final class SchedulingPass implements Capacity {
     private Optional<GangPlacement> found = Optional.empty();
     private int placements;
     private boolean full;
+    private boolean backfills;
 
     SchedulingPass(PassParts parts, ReservationCalendar calendar, NodeSignals signals) {
         this.parts = parts;
@@ -97,12 +99,38 @@ final class SchedulingPass implements Capacity {
 
     @Override
     public boolean acceptsMore() {
-        return !full && (reservations.head().isEmpty() || !open.isEmpty());
+        return !full && (!backfills || !open.isEmpty());
+    }
+
+    @Override
+    public boolean hasPartWithoutHead() {
+        return reservations.heads().size() < HeadReservations.PARTS_MAX
+                && parts.pending().classes().stream()
+                        .anyMatch(requests -> reservations.mayReserve(requests) && !reservations.isClosed(requests));
+    }
+
+    @Override
+    public boolean awaitsBackfill(QueuedJob job) {
+        return reservations.isClosed(parts.pending().of(job).requests());
+    }
+
+    @Override
+    public void beginBackfill() {
+        backfills = true;
+        parts.pending().classes().stream()
+                .filter(other -> !restrictions.isBlocked(other))
+                .forEach(open::add);
     }
 
     @Override
     public Predicate<JobRange> skipped(Object group) {
-        return group instanceof LimitedRequest limited ? skipped.of(limited) : JobRange.NONE;
+        if (!(group instanceof LimitedRequest limited)) {
+            return JobRange.NONE;
+        }
+        RequestClass requests = limited.key.requests();
+        return !backfills && reservations.isClosed(requests)
+                ? JobRange.ALL
+                : skipped.of(limited, backfills || !reservations.mayReserve(requests));
     }
 
     @Override
@@ -205,7 +233,7 @@ final class SchedulingPass implements Capacity {
                         parts.pending().of(job).job(),
                         plannedUids::contains,
                         now - tracker.state().meta().getWallOffsetMillis())
-                || reservations.isPartlyLent(job, placement)
+                || reservations.isPartlyLent(parts.pending().of(job).requests(), job, placement)
                 || tracker.imex().endsPlan(tracker.state(), placement, planned.size());
     }
 
@@ -216,7 +244,7 @@ final class SchedulingPass implements Capacity {
     }
 
     private Optional<Reservation> reserve(PendingJobs.Entry entry, QueuedJob job, boolean tentative) {
-        if (isPassedOver(entry)) {
+        if (isPassedOver(entry) || !reservations.mayReserve(entry.requests())) {
             return Optional.empty();
         }
         Optional<TenantUsage.Violation> exceeded = entry.limited().violation();
@@ -231,12 +259,8 @@ final class SchedulingPass implements Capacity {
         if (full || failure.isEmpty() || requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
             return Optional.empty();
         }
-        if (!reservations.reserve(entry, failure.get(), planned, tentative)) {
-            return Optional.empty();
-        }
-        parts.pending().classes().stream()
-                .filter(other -> !restrictions.isBlocked(other))
-                .forEach(open::add);
-        return Optional.of(Reservation.ENFORCED_BY_CAPACITY);
+        return reservations.reserve(entry, failure.get(), planned, tentative)
+                ? Optional.of(Reservation.ENFORCED_BY_CAPACITY)
+                : Optional.empty();
     }
 }

@@ -35,9 +35,12 @@ final class SkippedJobs {
         this.now = now;
     }
 
-    /** Returns the test for the jobs of one request. */
-    Predicate<JobRange> of(LimitedRequest limited) {
-        boolean backfills = reservations.head().isPresent();
+    /**
+     * Returns the test for the jobs of one request.
+     *
+     * @param backfills whether they are behind a head, and so reserve nothing
+     */
+    Predicate<JobRange> of(LimitedRequest limited, boolean backfills) {
         if (limited.isKnownHeldBack(tracker, reservations.limitKey(limited.key.accounts()))) {
             return backfills ? JobRange.ALL : heldBack(limited);
         }

@@ -2,7 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -12,7 +12,6 @@ import io.surestate.scheduler.tenant.TenantReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -41,7 +40,7 @@ final class SnapshotBuilder {
     QueueSnapshot build(
             long clusterMillis,
             RunHistory history,
-            Optional<BackfillReservation> head,
+            BackfillReservations reservations,
             Predicate<Job> selected,
             int limit) {
         FairShare shares = tracker.fairShare(now);
@@ -58,7 +57,7 @@ final class SnapshotBuilder {
                 clusterMillis,
                 history,
                 tracker.past().copy(),
-                head,
+                reservations,
                 tracker.preallocated(),
                 List.copyOf(first),
                 List.copyOf(firstSelected),

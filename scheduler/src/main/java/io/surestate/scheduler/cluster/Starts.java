@@ -1,16 +1,24 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.backfill.ReservedQuota;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.cluster.wait.WaitRecords;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * The phase that starts queued jobs on free resources, with one {@link SchedulingPass} at a time. It keeps the backfill reservation, and
+ * The phase that starts queued jobs on free resources, with one {@link SchedulingPass} at a time. It keeps the reservations, and
  * knows when the next pass is due. Not thread-safe.
  */
 final class Starts {
@@ -28,8 +36,9 @@ final class Starts {
     private final CordonedStarts cordoned;
     private final boolean hasTimers;
 
-    private Optional<BackfillReservation> head = Optional.empty();
-    private Optional<SearchFailure> headFailure = Optional.empty();
+    private BackfillReservations reservations = BackfillReservations.NONE;
+    private Map<String, SearchFailure> headFailures = Collections.emptyMap();
+    private List<ReservedQuota> reservedQuota = List.of();
     private List<PlannedGang> uncommitted = List.of();
     private Optional<WaitRecords.Searches> searches = Optional.empty();
     private long passes;
@@ -88,12 +97,9 @@ final class Starts {
         passes++;
         searches = Optional.empty();
         PassReservations reserved = pass.reservations();
-        if (!pass.isFull() || reserved.head().isPresent()) {
-            headFailure = reserved.headFailure();
-            head = reserved.head();
-        }
+        record(reserved, pass.isFull());
         if (!uncommitted.isEmpty()) {
-            parts.heads().adopt(head);
+            parts.heads().adopt(reservations);
         }
         changed = parts.budget().exceeded();
         passedAtRelease = tracker.releaseCount();
@@ -102,24 +108,56 @@ final class Starts {
             wakeAt = Math.min(wakeAt, input.calendar().now() + REORDER_MILLIS);
         }
         return uncommitted.isEmpty()
-                ? cordoned.place(input.calendar(), head, input.signals())
+                ? cordoned.place(openNodes(input.calendar()), input.signals())
                 : parts.pending().dequeue(uncommitted);
     }
 
-    Optional<BackfillReservation> head() {
-        return head;
+    /** @param early whether the pass may have ended before some heads, whose reservations then stay */
+    private void record(PassReservations reserved, boolean early) {
+        List<BackfillReservation> all = new ArrayList<>();
+        Map<String, SearchFailure> failures = new LinkedHashMap<>();
+        for (PassReservations.Head head : reserved.heads()) {
+            all.add(head.reservation());
+            failures.put(head.reservation().job().getUid(), head.failure());
+        }
+        if (early) {
+            reservations.all().stream()
+                    .filter(old -> parts.pending()
+                            .named(old.job().getUid())
+                            .filter(job -> reserved.mayReserve(job.requests()))
+                            .isPresent())
+                    .filter(old -> uncommitted.stream()
+                            .noneMatch(gang -> gang.placement()
+                                    .getJobUid()
+                                    .equals(old.job().getUid())))
+                    .forEach(all::add);
+            headFailures.forEach(failures::putIfAbsent);
+        }
+        reservations = new BackfillReservations(all);
+        failures.keySet().retainAll(reservations.uids());
+        headFailures = failures;
+        reservedQuota = early && reserved.reservedQuota().isEmpty() ? reservedQuota : reserved.reservedQuota();
     }
 
-    /** Continues with the reservation of another queue. */
-    void adopt(Optional<BackfillReservation> reservation) {
-        head = reservation;
-        parts.heads().adopt(reservation);
+    BackfillReservations reservations() {
+        return reservations;
+    }
+
+    /** Returns what the windows and the reservations of the last pass leave to others. */
+    OpenNodes openNodes(ReservationCalendar calendar) {
+        return new OpenNodes(tracker, calendar, reservations, reservedQuota, List.of());
+    }
+
+    /** Continues with the reservations of another queue. */
+    void adopt(BackfillReservations others) {
+        reservations = others;
+        parts.heads().adopt(others);
     }
 
     /** Returns what the last pass has found. It copies that once for each pass. */
     WaitRecords.Searches searches() {
         WaitRecords.Searches last = searches.orElseGet(() -> new WaitRecords.Searches(
-                passes, parts.pending().failures(), cordoned.failures(), head, headFailure, List.of()));
+                passes, parts.pending().failures(), cordoned.failures(), reservations, headFailures, List.of()));
         searches = Optional.of(last);
         return last.with(uncommitted);
     }

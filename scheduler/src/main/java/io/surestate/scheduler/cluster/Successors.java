@@ -1,17 +1,14 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.NodeEntry;
@@ -37,7 +34,7 @@ final class Successors {
     List<GangPlacement> nominate(Phase.Input input) {
         for (Service service : ReadyReplicas.services(tracker.state()).values()) {
             Optional<GangPlacement> gang = successor(service)
-                    .flatMap(entry -> JobFailure.attribute(entry.job(), () -> place(entry, input.calendar())));
+                    .flatMap(entry -> JobFailure.attribute(entry.job(), () -> place(entry, input.open())));
             if (gang.isPresent()) {
                 pending.remove(gang.get().getJobUid());
                 return List.of(gang.get());
@@ -70,19 +67,13 @@ final class Successors {
                         .isPresent();
     }
 
-    private Optional<GangPlacement> place(PendingJobs.Entry entry, ReservationCalendar calendar) {
-        Job job = entry.job();
-        NodeScope permitted = NodeScope.outside(calendar.closedTo(
-                tracker.tree().path(job.getTenant()),
-                JobFacts.limit(job),
-                entry.requests().key.needs()));
+    private Optional<GangPlacement> place(PendingJobs.Entry entry, OpenNodes open) {
         scheduler.show(new FutureViews(tracker.state(), List.of(), false).after(List.of()));
-        return new QuotaPlacer(scheduler, tracker)
+        return open.beforeTheQueue()
                 .place(
-                        entry.gang(tracker),
-                        entry.accounts(),
-                        tracker.usage().overlay(),
-                        tracker.imex().narrow(tracker.state(), job, permitted))
+                        scheduler,
+                        Claimant.starting(tracker, entry),
+                        tracker.usage().overlay())
                 .placement()
                 .map(gang -> gang.toBuilder().setNominate(true).build());
     }

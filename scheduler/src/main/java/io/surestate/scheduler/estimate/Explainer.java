@@ -21,7 +21,7 @@ import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
@@ -218,21 +218,17 @@ public final class Explainer {
         StartTrials trials = cache.trials(snapshot);
         ConstraintEffects effects = cache.effects(snapshot.state());
         boolean starts = trials.probeStart(job);
-        Optional<BackfillReservation> head = trials.queue()
-                .head()
-                .filter(other -> !other.job().getUid().equals(job.getUid())
-                        && !other.lendsTo(
-                                JobFacts.limit(job),
-                                snapshot.predict(job).orElse(JobFacts.limit(job)),
-                                snapshot.now()));
+        BackfillReservations ahead = trials.queue()
+                .reservationsConcerning(job)
+                .binding(job, JobFacts.limit(job), snapshot.predict(job).orElse(JobFacts.limit(job)), snapshot.now());
         List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
                 .with(snapshot.preallocated())
                 .closedTo(
                         new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()),
                         JobFacts.limit(job),
                         JobFacts.needs(job.getSpec()));
-        List<NodeFilter> filters = new ArrayList<>(NodeFilters.ofJob(
-                closed, trials.queue().waits().excluded(job.getUid()), head.map(other -> other.filterFor(job))));
+        List<NodeFilter> filters = new ArrayList<>(
+                NodeFilters.ofJob(closed, trials.queue().waits().excluded(job.getUid()), ahead.filtersFor(job)));
         new HungPaths(snapshot.state()).filterFor(job).ifActive().ifPresent(filters::add);
         new ImexShortage(snapshot.state()).filterFor(snapshot.state(), job).ifPresent(filters::add);
         explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));
@@ -282,7 +278,7 @@ public final class Explainer {
         } else if (amount.isPresent()) {
             explanation.setBindingConstraint(amount.get().getConstraint());
         } else {
-            explanation.setBindingConstraint(binding(effects, filters, head.isPresent(), suggestion));
+            explanation.setBindingConstraint(binding(effects, filters, !ahead.isEmpty(), suggestion));
         }
         estimateStart(closed, effects);
     }

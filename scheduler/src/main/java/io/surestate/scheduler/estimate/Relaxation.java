@@ -12,7 +12,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.TaskFilter;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;
@@ -20,7 +20,6 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
@@ -49,7 +48,7 @@ record Relaxation(
     private static final long LIMIT_MINUTES_MAX = 30 * 24 * 60;
 
     /** Returns the changes that the job's owner can make. */
-    static List<Relaxation> of(ClusterState state, Job job, Optional<BackfillReservation> head) {
+    static List<Relaxation> of(ClusterState state, Job job, BackfillReservations ahead) {
         List<Relaxation> all = new ArrayList<>();
         JobSpec spec = job.getSpec();
         TenantLimits limits = state.policy().limits(job.getTenant());
@@ -83,7 +82,9 @@ record Relaxation(
         // Priority comes before fair share, so a higher one would outbid any other tenant that waits.
         boolean waitsAlone = state.backlogs().keySet().stream().allMatch(job.getTenant()::equals);
         int highest = limits.hasMaxPriority() ? limits.getMaxPriority() : JobLimits.PRIORITY_ABSOLUTE_MAX;
-        head.map(reservation -> reservation.job().getSpec().getPriority() + 1)
+        ahead.all().stream()
+                .map(reservation -> reservation.job().getSpec().getPriority() + 1)
+                .max(Integer::compare)
                 .filter(priority -> waitsAlone && priority > spec.getPriority() && priority <= highest)
                 .ifPresent(priority -> all.add(single(
                         "priority",

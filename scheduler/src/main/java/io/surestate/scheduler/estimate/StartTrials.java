@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Tests whether variants of a job would start now, by running passes on a copy of the queue. Not thread-safe. */
 public final class StartTrials {
-    /** Only this many of the other jobs are queued, since one of the first holds the backfill reservation. */
+    /** Only this many of the other jobs are queued, besides those that hold the backfill reservations. */
     private static final int OTHERS_MAX = 16;
 
     private final ClusterQueue queue;
@@ -73,7 +73,7 @@ public final class StartTrials {
     private void queueOthers() {
         Stream.concat(
                         snapshot.first().stream().limit(OTHERS_MAX).map(QueueSnapshot.Position::job),
-                        snapshot.head().map(BackfillReservation::job).stream())
+                        snapshot.reservations().all().stream().map(BackfillReservation::job))
                 .flatMap(job -> snapshot.state().job(job.getUid()).stream())
                 .map(JobEntry::job)
                 .filter(JobGates::isSchedulable)
@@ -105,9 +105,7 @@ public final class StartTrials {
         Optional<Suggestion> best = Optional.empty();
         double bestSize = Double.MAX_VALUE;
         for (Relaxation relaxation : Relaxation.of(
-                snapshot.state(),
-                job,
-                queue.head().filter(head -> !head.job().getUid().equals(job.getUid())))) {
+                snapshot.state(), job, queue.reservationsConcerning(job).without(job.getUid()))) {
             OptionalInt step = probeStart(relaxation.job().apply(relaxation.steps()))
                     ? Bisection.first(
                             1,

@@ -6,7 +6,6 @@ import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** The lists of node filters that placement, the feasibility check and {@code job explain} share. Pure. */
@@ -31,9 +30,9 @@ public final class NodeFilters {
      *
      * @param closed the reservation windows that do not admit it
      * @param failed the nodes that it waits to avoid
-     * @param backfill the backfill reservation, if it may not use it
+     * @param backfill the backfill reservations that it may not use
      */
-    public static List<NodeFilter> ofJob(List<Window> closed, Set<String> failed, Optional<BackfillFilter> backfill) {
+    public static List<NodeFilter> ofJob(List<Window> closed, Set<String> failed, List<BackfillFilter> backfill) {
         List<NodeFilter> filters = new ArrayList<>();
         if (!closed.isEmpty()) {
             filters.add(new ReservationFilter(closed));
@@ -41,7 +40,7 @@ public final class NodeFilters {
         if (!failed.isEmpty()) {
             filters.add(new FailedNodesFilter(failed));
         }
-        backfill.ifPresent(filters::add);
+        filters.addAll(backfill);
         return filters;
     }
 

@@ -34,6 +34,22 @@ public interface Capacity {
         return JobRange.NONE;
     }
 
+    /**
+     * Returns whether further jobs may get a reservation, because they share no node with those that have one. A capacity that says so
+     * must {@linkplain Reservation#ENFORCED_BY_CAPACITY enforce} its reservations itself.
+     */
+    default boolean hasPartWithoutHead() {
+        return false;
+    }
+
+    /** Returns whether the job can only backfill, because all its nodes are in parts that have a head. */
+    default boolean awaitsBackfill(QueuedJob job) {
+        return false;
+    }
+
+    /** Notes that the pass now offers the jobs behind the heads. */
+    default void beginBackfill() {}
+
     /** Returns false to end the pass. */
     default boolean acceptsMore() {
         return true;

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.queue;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The queue of pending jobs under one order and backfill rule, for servers and simulator alike. A pass starts what can
@@ -27,6 +29,9 @@ public final class JobQueue {
 
     /** No capacity skips the jobs of this group. */
     public static final Object NO_GROUP = new Object();
+
+    /** A capacity without nodes is one part. */
+    public static final Supplier<BitSet> ONE_PART = () -> BitSet.valueOf(new long[] {1});
 
     private final QueueOrder order;
     private final Backfill backfill;
@@ -45,7 +50,7 @@ public final class JobQueue {
     private long offers;
     private Optional<Head> fixedHead = Optional.empty();
 
-    /** The first job that does not fit and has a reservation. */
+    /** The first job of its part that does not fit and has a reservation. */
     private record Head(SortedJob entry, Reservation reservation) {}
 
     public JobQueue(QueueOrder order, Backfill backfill) {
@@ -85,17 +90,18 @@ public final class JobQueue {
 
     /** Enqueues a job and predicts its run time. */
     public void add(QueuedJob job) {
-        add(job, NO_GROUP, false);
+        add(job, NO_GROUP, ONE_PART, false);
     }
 
     /**
      * Enqueues a job with others that a capacity can judge together, by {@link Capacity#skipped}.
      *
+     * @param nodes gives the nodes that it could ever use, and is equal for the jobs of one group
      * @param keepsItsTurn whether it and the earlier jobs of its line go in the order of their arrival. A job needs that
      *     if its nodes come free together only while they are reserved, since each smaller job would take its reservation
      */
-    public void add(QueuedJob job, Object group, boolean keepsItsTurn) {
-        SortedJob entry = new SortedJob(job, group, keepsItsTurn);
+    public void add(QueuedJob job, Object group, Supplier<BitSet> nodes, boolean keepsItsTurn) {
+        SortedJob entry = new SortedJob(job, group, nodes, keepsItsTurn);
         byId.put(job.id(), entry);
         predict(entry, prediction == Prediction.NONE ? job.predicted() : history.predict(prediction, job));
         queueOf(job).add(entry);
@@ -157,19 +163,20 @@ public final class JobQueue {
         usersWithNewHistory.forEach(this::predictAnew);
         usersWithNewHistory.clear();
         List<QueuedJob> started = new ArrayList<>();
-        Optional<Head> head = startInOrder(now, capacity, fairShare, started);
-        if (head.isPresent() && backfill != Backfill.NONE) {
-            backfill(head.get(), now, capacity, fairShare, started);
+        List<Head> heads = startInOrder(now, capacity, fairShare, started);
+        if (!heads.isEmpty() && backfill != Backfill.NONE) {
+            backfill(heads, now, capacity, fairShare, started);
         }
         started.forEach(job -> remove(job.id()));
         return started;
     }
 
-    private Optional<Head> startInOrder(
+    /** Goes through the queue until each part of the capacity has a head, and returns those. */
+    private List<Head> startInOrder(
             long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
         if (fixedHead.isPresent()) {
             if (!capacity.tryPlace(fixedHead.get().entry().job)) {
-                return fixedHead;
+                return List.of(fixedHead.get());
             }
             start(fixedHead.get().entry(), now, capacity, started);
             fixedHead = Optional.empty();
@@ -178,19 +185,23 @@ public final class JobQueue {
         QueueCursor cursor = QueueCursor.inOrder(
                 byPriority.values(),
                 queue -> queue.withPassing(
-                        overdueBefore, now - starvationLimit / PASSING_DIVISOR, passes, capacity::skipped),
+                        overdueBefore,
+                        now - starvationLimit / PASSING_DIVISOR,
+                        passes,
+                        entry -> capacity.skipped(entry.group)),
                 overdueBefore,
                 fairShare);
+        List<Head> heads = new ArrayList<>();
         for (SortedJob entry = cursor.next(); entry != null && capacity.acceptsMore(); entry = cursor.next()) {
             boolean passing = entry.passingIn == passes;
             entry.passingIn = 0;
-            if (entry.started) {
+            if (entry.started || capacity.awaitsBackfill(entry.job)) {
                 continue;
             }
             offers++;
             if (capacity.tryPlace(entry.job)) {
                 start(entry, now, capacity, started);
-                queueOf(entry.job).started(passing, entry.job.submitted() < overdueBefore, now);
+                queueOf(entry.job).started(entry, passing, entry.job.submitted() < overdueBefore, now);
                 cursor.reorder();
                 continue;
             }
@@ -201,27 +212,32 @@ public final class JobQueue {
             Optional<Reservation> reservation =
                     passing ? Optional.empty() : capacity.reserve(entry.job, now, tentative);
             if (reservation.isPresent()) {
-                Optional<Head> head = Optional.of(new Head(entry, reservation.get()));
-                fixedHead = backfill.headStays() ? head : Optional.empty();
-                return head;
+                heads.add(new Head(entry, reservation.get()));
+                fixedHead = backfill.headStays() ? Optional.of(heads.get(0)) : Optional.empty();
+                if (!capacity.hasPartWithoutHead()) {
+                    break;
+                }
             }
         }
-        return Optional.empty();
+        return heads;
     }
 
     private void backfill(
-            Head head, long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
-        Reservation reservation = head.reservation();
+            List<Head> heads, long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
+        Reservation reservation = heads.get(0).reservation();
+        List<SortedJob> reserving = heads.stream().map(Head::entry).toList();
         boolean more = reservation.admitsAny(sizes, now, backfill.usesSpare());
         if (!more) {
             return;
         }
-        QueueCursor cursor = QueueCursor.forBackfill(byPriority.values(), fairShare, capacity::skipped);
+        capacity.beginBackfill();
+        QueueCursor cursor =
+                QueueCursor.forBackfill(byPriority.values(), fairShare, entry -> capacity.skipped(entry.group));
         for (SortedJob entry = cursor.next(); entry != null && more && capacity.acceptsMore(); entry = cursor.next()) {
             QueuedJob job = entry.job;
             offers++;
             if (!entry.started
-                    && job.id() != head.entry().job.id()
+                    && !reserving.contains(entry)
                     && reservation.admits(job, now, backfill.usesSpare())
                     && capacity.tryPlace(job)) {
                 reservation.started(job, now);
@@ -246,11 +262,34 @@ public final class JobQueue {
      */
     public void visit(long now, Comparator<String> fairShare, int reordered, Consumer<QueuedJob> visitor) {
         QueueCursor cursor = QueueCursor.inOrder(
-                byPriority.values(), queue -> queue.inOrder(overdueBefore(now)), overdueBefore(now), fairShare);
+                byPriority.values(),
+                queue -> queue.inOrder(overdueBefore(now), any -> JobRange.NONE),
+                overdueBefore(now),
+                fairShare);
         int visited = 0;
         for (SortedJob entry = cursor.next(); entry != null; entry = cursor.next()) {
             visitor.accept(entry.job);
             if (++visited <= reordered) {
+                cursor.reorder();
+            }
+        }
+    }
+
+    /**
+     * Offers the jobs of some tenants in queue order, and leaves them in the queue.
+     *
+     * @param fairShare may change with each job that the visitor takes
+     */
+    public void offer(long now, Comparator<String> fairShare, Predicate<String> tenants, QueueVisitor visitor) {
+        QueueCursor cursor = QueueCursor.inOrder(
+                byPriority.values(),
+                queue -> tenants.test(queue.tenant)
+                        ? queue.inOrder(overdueBefore(now), entry -> visitor.skipped(entry.group, entry.job.priority()))
+                        : JobCursor.of(List.of()),
+                overdueBefore(now),
+                fairShare);
+        for (SortedJob entry = cursor.next(); entry != null && visitor.acceptsMore(); entry = cursor.next()) {
+            if (visitor.take(entry.job)) {
                 cursor.reorder();
             }
         }
@@ -262,7 +301,9 @@ public final class JobQueue {
         byPriority.values().stream()
                 .flatMap(queues -> queues.values().stream())
                 .filter(queue -> tenants.test(queue.tenant))
-                .forEach(queue -> queue.inOrder(overdueBefore(now)).take(each).forEach(entry -> first.add(entry.job)));
+                .forEach(queue -> queue.inOrder(overdueBefore(now), any -> JobRange.NONE)
+                        .take(each)
+                        .forEach(entry -> first.add(entry.job)));
         return first;
     }
 

@@ -59,6 +59,11 @@ final class JobTree {
         return first;
     }
 
+    /** Returns the range of its jobs, of which it must have one. */
+    JobRange range() {
+        return Objects.requireNonNull(root).range;
+    }
+
     /** Adds a job that the tree does not have. */
     void add(SortedJob entry) {
         Node node = new Node(entry);

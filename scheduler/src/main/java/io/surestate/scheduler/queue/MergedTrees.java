@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges trees of one order, and leaves out the jobs that are skipped. Single use. */
 final class MergedTrees implements JobCursor {
-    private final Function<Object, Predicate<JobRange>> skipped;
+    private final Function<SortedJob, Predicate<JobRange>> skipped;
     private final PriorityQueue<Position> positions;
 
     private record Position(JobTree tree, JobTree.Node node) {}
 
-    /** @param skipped gives the test for the jobs of a group */
-    MergedTrees(Comparator<SortedJob> order, Function<Object, Predicate<JobRange>> skipped) {
+    /** @param skipped gives the test for the jobs of the group that this one is in */
+    MergedTrees(Comparator<SortedJob> order, Function<SortedJob, Predicate<JobRange>> skipped) {
         this.skipped = skipped;
         this.positions = new PriorityQueue<>((one, other) -> order.compare(one.node().entry, other.node().entry));
     }
@@ -33,7 +33,7 @@ final class MergedTrees implements JobCursor {
     public @Nullable SortedJob next() {
         for (Position first = positions.poll(); first != null; first = positions.poll()) {
             JobTree.Node node = first.node();
-            JobTree.Node wanted = first.tree().seek(node, skipped.apply(node.entry.group));
+            JobTree.Node wanted = first.tree().seek(node, skipped.apply(node.entry));
             if (node.equals(wanted)) {
                 add(first.tree(), node.next());
                 return node.entry;

@@ -57,7 +57,7 @@ final class QueueCursor {
     static QueueCursor forBackfill(
             Collection<Map<String, TenantQueue>> priorities,
             Comparator<String> fairShare,
-            Function<Object, Predicate<JobRange>> skipped) {
+            Function<SortedJob, Predicate<JobRange>> skipped) {
         return new QueueCursor(
                 priorities, queue -> queue.inBackfillOrder(skipped), Long.MIN_VALUE, fairShare, SortedJob.BY_BACKFILL);
     }

@@ -1,6 +1,8 @@
 package io.surestate.scheduler.queue;
 
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.function.Supplier;
 
 /** A job in a queue with its sort keys, which change only while it is in no sorted set. */
 final class SortedJob {
@@ -14,6 +16,9 @@ final class SortedJob {
     /** Jobs with an equal group differ only in their times, as far as the capacity is concerned. */
     final Object group;
 
+    /** Gives the nodes that it could ever use. Jobs of one group have equal suppliers. */
+    final Supplier<BitSet> nodes;
+
     /** Tells whether later jobs of its line may pass it only by backfill. */
     final boolean keepsItsTurn;
 
@@ -25,7 +30,8 @@ final class SortedJob {
     /** Holds the number of the pass that offers the job ahead of overdue ones. It gets no reservation there. */
     long passingIn;
 
-    SortedJob(QueuedJob job, Object group, boolean keepsItsTurn) {
+    SortedJob(QueuedJob job, Object group, Supplier<BitSet> nodes, boolean keepsItsTurn) {
+        this.nodes = nodes;
         this.keepsItsTurn = keepsItsTurn;
         this.job = job;
         this.group = group;

@@ -11,7 +11,7 @@ import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainOffers;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.summary.NodeDevices.Size;
 import io.surestate.scheduler.view.DomainViews;
@@ -55,11 +55,10 @@ public final class DomainSummaries {
                         new NodeDevices(entry, reservationOf(entry.node().getName(), backfill))));
     }
 
-    /** Returns the summary at a timestamp, given what the queue keeps for recurring jobs and for its first blocked job. */
+    /** Returns the summary at a timestamp, given what the queue keeps for recurring jobs and for its first blocked jobs. */
     public static TopologySummary of(
-            ClusterState state, long now, List<PreallocatedNodes> preallocated, Optional<BackfillReservation> head) {
-        PlacementView.Reserved backfill =
-                head.map(BackfillReservation::reserved).orElse(PlacementView.Reserved.NOTHING);
+            ClusterState state, long now, List<PreallocatedNodes> preallocated, BackfillReservations reservations) {
+        PlacementView.Reserved backfill = reservations.reserved();
         ReservationCalendar calendar =
                 ReservationCalendar.at(state.policy().reservations(), now).with(preallocated);
         return new DomainSummaries(state, calendar, backfill.nodes(), backfill.consumables())

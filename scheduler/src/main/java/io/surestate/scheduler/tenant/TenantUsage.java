@@ -6,6 +6,7 @@ import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -232,6 +233,22 @@ public final class TenantUsage {
                         used.clamped(resource),
                         request.clamped(resource),
                         limit));
+    }
+
+    /** Returns the depths of the tenants on the path that have a guarantee which a further request would not exceed, deepest first. */
+    public List<Integer> levelsWithRoom(String tenant, Quantities request) {
+        List<TenantTree.Member> ancestry = tree.ancestry(tenant);
+        List<Integer> levels = new ArrayList<>();
+        for (int level = ancestry.size(); level > 0; level--) {
+            TenantTree.Member member = ancestry.get(level - 1);
+            if (!member.guaranteed().isEmpty()
+                    && total(member.name())
+                            .exceededBy(request, member.guaranteed())
+                            .isEmpty()) {
+                levels.add(level);
+            }
+        }
+        return levels;
     }
 
     /**

@@ -24,6 +24,9 @@ final class FutureNode {
 
     private final NodeEntry entry;
     private final List<Allocation> planned;
+    /** Holds the ids of the allocations that have ended in every offer. */
+    private final Set<String> gone;
+
     private final boolean freeFirst;
     private final boolean schedulable;
     private final NodeOffer unchanged;
@@ -35,9 +38,15 @@ final class FutureNode {
 
     private NodeOffer last;
 
-    private record Version(NodeEntry entry, List<Allocation> planned, Set<String> ended, boolean freeFirst) {}
+    private record Version(
+            NodeEntry entry, List<Allocation> planned, Set<String> gone, Set<String> ended, boolean freeFirst) {}
 
-    FutureNode(NodeEntry entry, List<Allocation> planned, boolean freeFirst) {
+    FutureNode(NodeEntry entry, boolean freeFirst) {
+        this(entry, List.of(), Set.of(), freeFirst);
+    }
+
+    private FutureNode(NodeEntry entry, List<Allocation> planned, Set<String> gone, boolean freeFirst) {
+        this.gone = gone;
         this.entry = entry;
         this.planned = planned;
         this.freeFirst = freeFirst;
@@ -46,9 +55,11 @@ final class FutureNode {
         this.last = unchanged;
     }
 
-    /** Returns this node with allocations that the state does not have yet. */
-    FutureNode with(List<Allocation> added) {
-        return new FutureNode(entry, added, freeFirst);
+    /** Returns this node with allocations that the state does not have yet, and without those of some further ids. */
+    FutureNode with(List<Allocation> added, List<String> ended) {
+        Set<String> all = new TreeSet<>(gone);
+        all.addAll(ended);
+        return new FutureNode(entry, added, all, freeFirst);
     }
 
     String name() {
@@ -80,7 +91,7 @@ final class FutureNode {
         if (!schedulable) {
             return entry.capacity();
         }
-        boolean settled = planned.isEmpty();
+        boolean settled = planned.isEmpty() && gone.isEmpty();
         for (Allocation allocation : entry.allocations()) {
             settled &= allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND;
         }
@@ -109,7 +120,7 @@ final class FutureNode {
         Node node = entry.node();
         return new NodeOffer(
                 node.getName(),
-                new Version(entry, planned, ended, freeFirst),
+                new Version(entry, planned, gone, ended, freeFirst),
                 node.getSpec().getDomainsList(),
                 () -> {
                     List<Allocation> staying = staying(ended);
@@ -123,7 +134,7 @@ final class FutureNode {
     private List<Allocation> staying(Set<String> ended) {
         List<Allocation> staying = new ArrayList<>(entry.allocations());
         staying.addAll(planned);
-        staying.removeIf(allocation -> !stays(allocation, ended));
+        staying.removeIf(allocation -> !stays(allocation, ended) || gone.contains(allocation.getId()));
         return staying;
     }
 

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Domain;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
@@ -12,6 +13,7 @@ import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,9 @@ public final class FutureViews {
     private final List<Integer> dormantAt = new ArrayList<>();
     private final Map<String, Integer> positions;
     private final boolean freeFirst;
+
+    /** Holds the allocations that {@link #commit} has ended. */
+    private final List<Allocation> gone = new ArrayList<>();
 
     /**
      * Prepares the views of one state.
@@ -87,7 +93,7 @@ public final class FutureViews {
                 offers[count] = known.unchanged[count];
                 reusable[count++] = entry;
             } else if (entry.schedulable() || dormant.contains(entry.node().getName())) {
-                found[count] = new FutureNode(expected.next(entry), List.of(), freeFirst);
+                found[count] = new FutureNode(expected.next(entry), freeFirst);
                 offers[count] = found[count].unchanged();
                 // A node that is off also depends on its pool.
                 if (entry.schedulable()) {
@@ -106,10 +112,58 @@ public final class FutureViews {
         positions = known != null && sameNames && count == knownCount ? known.positions : positions(nodes);
         this.planned.forEach((node, added) -> Optional.ofNullable(positions.get(node))
                 .ifPresent(at -> {
-                    nodes[at] = nodes[at].with(added);
+                    nodes[at] = nodes[at].with(added, List.of());
                     unchanged[at] = nodes[at].unchanged();
                     reusable[at] = null;
                 }));
+    }
+
+    /** Makes all later views count these allocations as made, and those as ended. */
+    public void commit(List<Allocation> made, List<Allocation> ended) {
+        gone.addAll(ended);
+        made.forEach(one -> planned.computeIfAbsent(one.getNode(), node -> new ArrayList<>())
+                .add(one));
+        Map<String, List<String>> endedIds = idsByNode(ended);
+        Stream.concat(made.stream(), ended.stream())
+                .map(Allocation::getNode)
+                .distinct()
+                .forEach(node -> {
+                    Integer at = positions.get(node);
+                    if (at != null) {
+                        nodes[at] = nodes[at].with(
+                                List.copyOf(planned.getOrDefault(node, List.of())),
+                                endedIds.getOrDefault(node, List.of()));
+                        unchanged[at] = nodes[at].unchanged();
+                        reusable[at] = null;
+                    }
+                });
+    }
+
+    private static Map<String, List<String>> idsByNode(Collection<Allocation> allocations) {
+        Map<String, List<String>> byNode = new LinkedHashMap<>();
+        for (Allocation allocation : allocations) {
+            byNode.computeIfAbsent(allocation.getNode(), node -> new ArrayList<>(2))
+                    .add(allocation.getId());
+        }
+        return byNode;
+    }
+
+    /** What is free on a node before any further allocation has ended, in thousandths. */
+    public record Free(String node, List<Domain> domains, long cpuMilli, long deviceMilli) {}
+
+    /** Counts the nodes. */
+    public int size() {
+        return nodes.length;
+    }
+
+    /** Returns what is free on each node. */
+    public Stream<Free> free() {
+        return Arrays.stream(nodes)
+                .map(node -> new Free(
+                        node.name(),
+                        node.unchanged().domains(),
+                        node.free().cpuMilli(),
+                        node.free().deviceMilli()));
     }
 
     /** Entries are immutable, and a look into each would cost more than all the rest. */
@@ -133,11 +187,25 @@ public final class FutureViews {
      * @return one more than there are sets, if all of them do not suffice
      */
     public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends) {
+        return fewestEnds(gang, ends, positionsOf(any -> true));
+    }
+
+    /** Returns the positions of some nodes, for {@link #fewestEnds(PendingGang, List, BitSet)}. */
+    public BitSet positionsOf(Predicate<String> names) {
+        BitSet some = new BitSet(nodes.length);
+        for (int at = 0; at < nodes.length; at++) {
+            some.set(at, names.test(nodes[at].name()));
+        }
+        return some;
+    }
+
+    /** Counts the same for a gang that can use only the nodes at these positions. */
+    public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends, BitSet usable) {
         TaskRoom[] rooms = gang.variants().stream()
                 .map(spec -> new TaskRoom(spec, gang.domainsMax()))
                 .toArray(TaskRoom[]::new);
         Totals[] free = new Totals[nodes.length];
-        for (int at = 0; at < free.length; at++) {
+        for (int at = usable.nextSetBit(0); at >= 0; at = usable.nextSetBit(at + 1)) {
             free[at] = nodes[at].free();
             for (TaskRoom room : rooms) {
                 room.add(unchanged[at], Totals.NOTHING, free[at]);
@@ -149,7 +217,7 @@ public final class FutureViews {
             }
             for (Allocation allocation : ends.get(count).get()) {
                 Integer at = positions.get(allocation.getNode());
-                if (at != null) {
+                if (at != null && usable.get(at)) {
                     Totals before = free[at];
                     free[at] = before.plus(nodes[at].heldBy(allocation));
                     for (TaskRoom room : rooms) {
@@ -176,11 +244,7 @@ public final class FutureViews {
         if (!ended.isEmpty()) {
             dormantAt.forEach(at -> offers[at] = nodes[at].later());
         }
-        Map<String, List<String>> byNode = new LinkedHashMap<>();
-        for (Allocation allocation : ended) {
-            byNode.computeIfAbsent(allocation.getNode(), node -> new ArrayList<>(2))
-                    .add(allocation.getId());
-        }
+        Map<String, List<String>> byNode = idsByNode(ended);
         byNode.forEach((node, ids) -> {
             Integer at = positions.get(node);
             if (at != null) {
@@ -190,19 +254,24 @@ public final class FutureViews {
         return new PlacementView(
                 state.revision(),
                 Arrays.asList(offers),
-                consumables(byNode),
+                consumables(ended),
                 Reserved.NOTHING,
                 PlacementViews.rules(state),
                 DomainViews.after(
                         state,
-                        state.domains().isEmpty() ? List.of() : ended,
+                        state.domains().isEmpty() ? List.of() : withGone(ended),
                         planned.values().stream().flatMap(List::stream).toList()));
     }
 
-    private ClusterConsumables consumables(Map<String, List<String>> ended) {
+    private List<Allocation> withGone(Collection<Allocation> ended) {
+        return Stream.concat(gone.stream(), ended.stream()).toList();
+    }
+
+    private ClusterConsumables consumables(Collection<Allocation> further) {
         if (state.meta().getCountablesCount() == 0) {
             return ClusterConsumables.NONE;
         }
+        Map<String, List<String>> ended = idsByNode(withGone(further));
         Map<String, Long> held = new TreeMap<>();
         Stream.concat(
                         state.takersOfCluster().stream(),

@@ -41,7 +41,7 @@ class BackfillTest {
         assertThat(cluster.waitReason("wide")).isEqualTo("INFEASIBLE");
         cluster.nodes(1, "a", 8).settle();
         assertThat(cluster.waitReason("wide")).isEqualTo("RESOURCES");
-        assertThat(cluster.queue.head()).isPresent();
+        assertThat(cluster.queue.reservations().all()).hasSize(1);
     }
 
     @Test

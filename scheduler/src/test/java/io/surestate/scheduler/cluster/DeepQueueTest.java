@@ -127,7 +127,7 @@ class DeepQueueTest {
             skipping.pass(MINUTE);
             offering.pass(MINUTE);
             assertThat(skipping.running()).isEqualTo(offering.running());
-            assertThat(skipping.queue.head()).isEqualTo(offering.queue.head());
+            assertThat(skipping.queue.reservations()).isEqualTo(offering.queue.reservations());
         }
     }
 }

@@ -179,11 +179,11 @@ class DomainWaitTest {
     void itsReservationIsOnFewRacksUntilTheWaitIsOver() {
         run("gang", 8, spec -> spec.setDomainWaitMillis(10 * MINUTE));
         assertThat(cluster.waitReason("gang")).isEqualTo("RESOURCES");
-        assertThat(cluster.queue.head().orElseThrow().reserved().nodes())
+        assertThat(cluster.queue.reservations().all().get(0).reserved().nodes())
                 .hasSize(8)
                 .noneMatch(node -> node.startsWith("c"));
         cluster.pass(10 * MINUTE);
-        assertThat(cluster.queue.head().orElseThrow().start()).hasValue(START + HOUR);
+        assertThat(cluster.queue.reservations().all().get(0).start()).hasValue(START + HOUR);
     }
 
     @Test

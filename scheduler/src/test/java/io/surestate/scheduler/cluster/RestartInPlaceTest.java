@@ -280,7 +280,7 @@ class RestartInPlaceTest {
     }
 
     @Test
-    void theNewTimeLimitDoesNotReachIntoAReservation() {
+    void itKeepsItsNodesUntilAReservationBegins() {
         Job.Builder job = train(2);
         job.getSpecBuilder().setTimeLimitMillis(60 * MINUTE);
         List<String> nodes = start(3, job);
@@ -292,7 +292,9 @@ class RestartInPlaceTest {
         pass(30 * MINUTE);
         cluster.fail("train", CRASH);
         pass(1_000);
-        assertThat(cluster.nodesOf("train")).hasSize(2).startsWith(nodes.get(0)).doesNotContain(nodes.get(1));
+        assertThat(cluster.nodesOf("train")).isEqualTo(nodes);
+        pass(40 * MINUTE);
+        assertThat(cluster.preemptions).containsExactly(List.of("", "train"));
     }
 
     @Test

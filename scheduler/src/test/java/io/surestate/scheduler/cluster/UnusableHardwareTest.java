@@ -30,17 +30,17 @@ class UnusableHardwareTest {
         }
         cluster.run(job("t", "gang", 2, 4, 0));
         cluster.pass(10 * MINUTE);
-        assertThat(cluster.queue.head().isPresent()).isEqualTo(reservedBefore);
+        assertThat(!cluster.queue.reservations().isEmpty()).isEqualTo(reservedBefore);
         quarantine();
         cluster.submit(job("t", "small", 1, 1, 0), HOUR);
         cluster.submit(job("t", "no-gpu", 1, 0, 0), HOUR);
         cluster.settle();
-        assertThat(cluster.queue.head()).isEmpty();
+        assertThat(cluster.queue.reservations().all()).isEmpty();
         assertThat(cluster.runningNames()).containsExactly("first", "small", "no-gpu");
 
         cluster.health("h-1", DeviceHealth.DEVICE_HEALTH_HEALTHY);
         cluster.pass(MINUTE);
-        assertThat(cluster.queue.head()).isPresent();
+        assertThat(cluster.queue.reservations().all()).hasSize(1);
         cluster.pass(HOUR);
         assertThat(cluster.runningNames()).containsExactly("gang");
     }

@@ -59,7 +59,7 @@ class ClassLimitsTest {
 
         assertThat(test.runningNames()).containsExactly("first");
         assertThat(test.reason("second")).contains("its limits rule out 4 nodes");
-        assertThat(test.queue.head().orElseThrow().reserved().nodes()).containsExactly("s-0");
+        assertThat(test.queue.reservations().reserved().nodes()).containsExactly("s-0");
         test.pass(HOUR);
         assertThat(test.nodesOf("second")).containsExactly("s-0");
     }

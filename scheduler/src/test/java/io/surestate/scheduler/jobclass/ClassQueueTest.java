@@ -69,7 +69,7 @@ class ClassQueueTest {
         assertThat(test.runningNames()).containsExactlyInAnyOrder(running.split(" "));
         assertThat(test.waitReason("a2")).isEqualTo(reason);
         assertThat(test.reason("a2")).startsWith("limit: ").contains("class p");
-        assertThat(test.queue.head()).isEmpty();
+        assertThat(test.queue.reservations().all()).isEmpty();
         test.pass(9 * HOUR);
         assertThat(test.state().jobs()).isEmpty();
     }

@@ -169,7 +169,7 @@ class JobQueueTest {
     void aJobThatKeepsItsTurnOrdersOnlyThoseBeforeItAndOnlyWhileItWaits() {
         JobQueue queue = new JobQueue(QueueOrder.AREA, Backfill.EASY);
         for (int id = 0; id < 5; id++) {
-            queue.add(QueuedJob.requesting(id, 0, id, 100 - id, 1), JobQueue.NO_GROUP, id == 2);
+            queue.add(QueuedJob.requesting(id, 0, id, 100 - id, 1), JobQueue.NO_GROUP, JobQueue.ONE_PART, id == 2);
         }
         List<Long> order = new ArrayList<>();
         queue.visit(5, Comparator.naturalOrder(), 0, job -> order.add(job.id()));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class JobTreeTest {
 
     private static SortedJob job(long id, long submitted, long requested) {
-        return new SortedJob(QueuedJob.requesting(id, 0, submitted, requested, 1), "", false);
+        return new SortedJob(QueuedJob.requesting(id, 0, submitted, requested, 1), "", JobQueue.ONE_PART, false);
     }
 
     private static List<SortedJob> unskipped(JobTree tree, Predicate<JobRange> skipped) {

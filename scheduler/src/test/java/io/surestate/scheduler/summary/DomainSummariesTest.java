@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class DomainSummariesTest {
     private static TopologySummary summary(TestCluster cluster) {
-        return DomainSummaries.of(cluster.state(), cluster.now(), cluster.queue.preallocated(), cluster.queue.head());
+        return DomainSummaries.of(
+                cluster.state(), cluster.now(), cluster.queue.preallocated(), cluster.queue.reservations());
     }
 
     private static String counts(DomainSummary sum) {

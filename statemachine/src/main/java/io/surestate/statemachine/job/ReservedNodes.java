@@ -3,11 +3,12 @@ package io.surestate.statemachine.job;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Recurrence;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.SchedulingPolicy;
 import java.util.Collections;
 
-/** Keeps a restart in place, whose time limit begins anew, out of the advance reservations of other tenants. */
+/** Keeps a restart in place out of the advance reservations of other tenants. */
 final class ReservedNodes {
     private static final long DAY_MILLIS = 86_400_000;
     /** Replicas may differ in their time zone rules, so a recurring window is widened by a daylight-saving shift instead. */
@@ -15,16 +16,21 @@ final class ReservedNodes {
 
     private ReservedNodes() {}
 
-    /** Whether an attempt that starts now could reach a window on the node that does not admit the job. */
+    /**
+     * Returns whether a window that does not admit the job has begun on the node. Below {@link FeatureLevels#STAYS_UNTIL_WINDOW}, one that the
+     * new attempt's time limit could reach counts too.
+     */
     static boolean isClosed(StateTransaction txn, Job job, String node) {
+        long limit = txn.hasLevel(FeatureLevels.STAYS_UNTIL_WINDOW)
+                ? 1
+                : job.getSpec().getTimeLimitMillis();
         SchedulingPolicy policy = txn.state().policy();
         return policy.reservations().stream()
                 .filter(reservation -> Collections.binarySearch(reservation.getNodesList(), node) >= 0)
                 .filter(reservation -> !reservation.getTenantsList().contains(job.getTenant()))
                 .filter(reservation -> policy.ancestry(job.getTenant()).stream()
                         .noneMatch(tenant -> reservation.getTenantsList().contains(tenant.getName())))
-                .anyMatch(reservation -> overlaps(
-                        reservation, txn.timestampMillis(), job.getSpec().getTimeLimitMillis()));
+                .anyMatch(reservation -> overlaps(reservation, txn.timestampMillis(), limit));
     }
 
     /** Whether a window meets the time from now on for this long; 0 = for ever. */

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whole nodes and cluster-wide resources that are reserved for the first job in the queue that does not fit.
+ * Whole nodes and cluster-wide resources that are reserved for the first job that does not fit in one part of the cluster.
  *
  * @param start the timestamp by which running jobs free them; if it is unknown, nothing is backfilled on them
  * @param tentative whether the start relies on predicted run times instead of time limits

@@ -11,19 +11,21 @@ import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which blocked job gets the backfill reservation. A job whose start follows from time limits gets it at once,
+ * Decides which blocked jobs get the backfill reservations. A job whose start follows from time limits gets it at once,
  * and any other after it has waited for {@code reserveAfter}. This is soft state, which a new leader recomputes. Not
  * thread-safe.
  */
 public final class HeadReservations {
     /**
-     * A pass runs at most this many searches for jobs that have not waited long, and twice as many for those that have.
+     * A pass runs at most this many searches in one part for jobs that have not waited long, and twice as many for those that have.
      */
     private static final int SEARCHES_MAX = 8;
     /** A job that services or advance reservations block is tried again after this time. */
@@ -31,20 +33,38 @@ public final class HeadReservations {
     /** If a pass could not try all jobs, the next one follows after this time. */
     private static final long CONTINUE_MILLIS = 50;
 
+    /** A pass makes at most this many reservations, and searches in at most twice as many sets of nodes. */
+    public static final int PARTS_MAX = 64;
+
+    /**
+     * A reservation that an earlier pass has made.
+     *
+     * @param nodes those that its job could ever use
+     * @param draining the open-ended reservation that it is or contains
+     * @param validUntil the first predicted end on which it relies
+     */
+    private record Held(
+            BackfillReservation reservation,
+            BitSet nodes,
+            Optional<BackfillReservation> draining,
+            long atRelease,
+            boolean tentative,
+            long validUntil) {}
+
+    private record Searches(BitSet nodes, boolean old) {}
+
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
     private final RunningEnds running;
-    private Optional<BackfillReservation> last = Optional.empty();
-    /** Holds the open-ended reservation that {@link #last} is or contains. */
-    private Optional<BackfillReservation> draining = Optional.empty();
+    /** Holds the last reservation of each part. */
+    private final List<Held> held = new ArrayList<>();
 
-    private long lastAtRelease = -1;
-    private boolean lastTentative;
-    /** Holds the first predicted end on which {@link #last} relies. */
-    private long lastValidUntil = Long.MAX_VALUE;
+    /** Counts the searches of this pass. */
+    private final Map<Searches, Integer> searches = new LinkedHashMap<>();
 
-    private int youngSearches;
-    private int oldSearches;
+    /** Holds the first predicted end on which the last timed reservation relies. */
+    private long timedValidUntil = Long.MAX_VALUE;
+
     private long wakeAt;
 
     public HeadReservations(UsageTracker tracker, BackfillPlanner planner, RunningEnds running) {
@@ -54,8 +74,7 @@ public final class HeadReservations {
     }
 
     public void beginPass() {
-        youngSearches = 0;
-        oldSearches = 0;
+        searches.clear();
         wakeAt = Long.MAX_VALUE;
     }
 
@@ -64,11 +83,17 @@ public final class HeadReservations {
         return wakeAt;
     }
 
-    /** Continues with this reservation, whose start is computed again. */
-    public void adopt(Optional<BackfillReservation> reservation) {
-        last = reservation;
-        draining = reservation.filter(adopted -> adopted.start().isEmpty());
-        lastAtRelease = -1;
+    /** Continues with these reservations, whose starts are computed again. */
+    public void adopt(BackfillReservations reservations) {
+        held.clear();
+        for (BackfillReservation one : reservations.all()) {
+            BitSet nodes = tracker.eligibleNodes()
+                    .of(tracker.state()
+                            .accelerators()
+                            .alternatives(JobFacts.needs(one.job().getSpec())));
+            held.add(new Held(
+                    one, nodes, Optional.of(one).filter(any -> one.start().isEmpty()), -1, false, 0));
+        }
     }
 
     /**
@@ -78,31 +103,33 @@ public final class HeadReservations {
      */
     public Optional<BackfillReservation> reserve(
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
-        Optional<BackfillReservation> own =
-                last.filter(reservation -> reservation.job().equals(job.job()));
+        Optional<Held> own = held.stream()
+                .filter(one -> one.reservation().job().equals(job.job()))
+                .findFirst();
         if (own.isPresent()
-                && lastAtRelease == tracker.releaseCount()
+                && own.get().atRelease() == tracker.releaseCount()
                 && started.isEmpty()
-                && lastTentative == tentative
-                && now < lastValidUntil) {
-            return own;
+                && own.get().tentative() == tentative
+                && now < own.get().validUntil()) {
+            return own.map(Held::reservation);
         }
+        timedValidUntil = Long.MAX_VALUE;
         Optional<BackfillReservation> timed = timed(job, started, now, tentative);
-        Optional<BackfillReservation> held =
-                own.flatMap(same -> draining).filter(reservation -> planner.probeReservedNodes(reservation, job, now));
+        Optional<BackfillReservation> draining =
+                own.flatMap(Held::draining).filter(reservation -> planner.probeReservedNodes(reservation, job, now));
         // An overdue job keeps its draining nodes: they may be free before the start that time limits guarantee
         // elsewhere.
         Optional<BackfillReservation> openEnded = timed.isPresent()
-                ? held.filter(reservation -> !tentative && !reservation.covers(timed.get()))
-                : held.or(() -> openEnded(job, now));
+                ? draining.filter(reservation -> !tentative && !reservation.covers(timed.get()))
+                : draining.or(() -> openEnded(job, now));
         Optional<BackfillReservation> found = openEnded
                 .map(reservation -> timed.map(reservation::withNodesOf).orElse(reservation))
                 .or(() -> timed);
         if (found.isPresent()) {
-            last = found;
-            draining = openEnded;
-            lastAtRelease = tracker.releaseCount();
-            lastTentative = tentative;
+            BitSet nodes = job.requests().nodes(tracker);
+            held.removeIf(one -> one.nodes().intersects(nodes)
+                    || tracker.state().job(one.reservation().job().getUid()).isEmpty());
+            held.add(new Held(found.get(), nodes, openEnded, tracker.releaseCount(), tentative, timedValidUntil));
         }
         return found;
     }
@@ -155,7 +182,7 @@ public final class HeadReservations {
         if (noEnds || job.requests().noStartTimeAtRelease == tracker.releaseCount()) {
             return Optional.empty();
         }
-        if (!tryTakeSearch(hasWaitedLong(job, now), now)) {
+        if (!tryTakeSearch(job, hasWaitedLong(job, now), now)) {
             return Optional.empty();
         }
         ClusterState state = tracker.state();
@@ -172,7 +199,7 @@ public final class HeadReservations {
         List<BackfillPlanner.End> ends =
                 new FutureEnds(tentative ? predictedEnds(now) : running.byLimits(state), running.size(), ofPlanned);
         Optional<BackfillReservation> found = planner.timed(job, ends, planned, now, tentative);
-        lastValidUntil =
+        timedValidUntil =
                 found.isPresent() && tentative && !ends.isEmpty() ? ends.get(0).time() : Long.MAX_VALUE;
         if (found.isEmpty()) {
             job.requests().noStartTimeAtRelease = tracker.releaseCount();
@@ -216,7 +243,7 @@ public final class HeadReservations {
             wakeWhenEligible(job);
             return Optional.empty();
         }
-        if (!tryTakeSearch(true, now)) {
+        if (!tryTakeSearch(job, true, now)) {
             return Optional.empty();
         }
         Optional<BackfillReservation> found = planner.openEnded(job, now);
@@ -233,8 +260,10 @@ public final class HeadReservations {
     }
 
     /** Counts a search against this pass's limit. If that is used up, it schedules another pass and returns false. */
-    private boolean tryTakeSearch(boolean old, long now) {
-        boolean may = old ? oldSearches++ < 2 * SEARCHES_MAX : youngSearches++ < SEARCHES_MAX;
+    private boolean tryTakeSearch(PendingJobs.Entry job, boolean old, long now) {
+        Searches part = new Searches(job.requests().nodes(tracker), old);
+        boolean may = (searches.size() < 2 * PARTS_MAX || searches.containsKey(part))
+                && searches.merge(part, 1, Integer::sum) <= (old ? 2 : 1) * SEARCHES_MAX;
         if (!may) {
             wakeAt = Math.min(wakeAt, now + CONTINUE_MILLIS);
         }

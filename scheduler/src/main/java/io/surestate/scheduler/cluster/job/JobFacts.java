@@ -89,6 +89,11 @@ public final class JobFacts {
         return ofArray != 0 ? ofArray : job.getCreatedMillis();
     }
 
+    /** Returns how long a gang does no work when it restarts, also to change its size. */
+    public static long restartMillis(JobSpec spec) {
+        return spec.hasResizeTimeMillis() ? spec.getResizeTimeMillis() : SchedulingLimits.RESIZE_TIME_MILLIS_DEFAULT;
+    }
+
     /** Returns the spec by which a job is placed. The tasks of a replica serve together, so they prefer one domain. */
     public static JobSpec toPlace(Job job) {
         return job.hasReplicaOf() && job.getSpec().getMaxDomains() == 0

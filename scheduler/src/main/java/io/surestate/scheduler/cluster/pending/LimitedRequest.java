@@ -19,9 +19,6 @@ public final class LimitedRequest {
     /** Counts its jobs. */
     int jobs;
 
-    /** Records when no victims would have freed the limit that holds its jobs back. */
-    public long noVictimsAtRelease = -1;
-
     private Optional<SearchFailure> failure = Optional.empty();
     private long violatedAtRelease = -1;
 

@@ -17,6 +17,7 @@ import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,6 +28,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -77,6 +80,13 @@ public final class PendingJobs {
         }
     }
 
+    private record NodesOf(RequestClass requests, UsageTracker tracker) implements Supplier<BitSet> {
+        @Override
+        public BitSet get() {
+            return requests.nodes(tracker);
+        }
+    }
+
     private static final int RECENT_NEEDS_MAX = 1_024;
 
     private final JobQueue queue;
@@ -115,6 +125,11 @@ public final class PendingJobs {
 
     public int size() {
         return byUid.size();
+    }
+
+    /** Returns the jobs, each once for every partition that it names. */
+    public Collection<Entry> entries() {
+        return byId.values();
     }
 
     public Collection<RequestClass> classes() {
@@ -245,6 +260,7 @@ public final class PendingJobs {
         queue.add(
                 queued,
                 grouped ? entry.limited() : JobQueue.NO_GROUP,
+                new NodesOf(entry.requests(), tracker),
                 JobFacts.requiresDomain(entry.job().getSpec())
                         || (entry.domainWait().isActive() && entry.gang(tracker).domainsMax() > 0));
     }
@@ -277,15 +293,15 @@ public final class PendingJobs {
     /**
      * Moves the jobs whose wait for few domains is over to other classes, and returns whether there were any.
      *
-     * @param head the job that has the backfill reservation
+     * @param isHead tells by its uid whether a job has a backfill reservation
      */
-    public boolean endDomainWaits(long clusterMillis, Optional<Job> head) {
+    public boolean endDomainWaits(long clusterMillis, Predicate<String> isHead) {
         boolean ended = false;
         while (!byDomainWait.isEmpty() && nextDomainWaitEndMillis() <= clusterMillis) {
             String uid = byDomainWait.first().job().getUid();
             put(named(uid).orElseThrow().job(), clusterMillis);
             ended = true;
-            if (head.filter(job -> job.getUid().equals(uid)).isPresent()) {
+            if (isHead.test(uid)) {
                 // Other nodes may now give it an earlier start.
                 tracker.released();
             }

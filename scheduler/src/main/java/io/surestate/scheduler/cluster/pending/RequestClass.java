@@ -8,6 +8,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.JobGrant;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,12 +83,12 @@ public final class RequestClass {
     private final TreeMap<Long, Integer> jobsByLimit = new TreeMap<>();
     private final Map<Object, SearchFailure> failures = new LinkedHashMap<>();
     private long failedAtRelease = NEVER;
-    private long noVictimsAtRelease = NEVER;
-    private int noVictimsPriority;
+
     private long resolvedAtInventory = NEVER;
     private List<JobSpec> variants = List.of();
     private Quantities request = Quantities.ZERO;
     private @Nullable JobGrant grant;
+    private @Nullable BitSet nodes;
     private int alternatives;
     private long shortestLimit;
 
@@ -164,6 +165,15 @@ public final class RequestClass {
         return grant;
     }
 
+    /** Returns the nodes that its jobs could ever use, as {@link EligibleNodes} has them. */
+    public BitSet nodes(UsageTracker tracker) {
+        resolve(tracker);
+        if (nodes == null) {
+            nodes = tracker.eligibleNodes().of(variants);
+        }
+        return nodes;
+    }
+
     public Set<String> oversized(UsageTracker tracker) {
         return exclusive ? grant(tracker).oversized() : Set.of();
     }
@@ -172,6 +182,7 @@ public final class RequestClass {
         if (resolvedAtInventory != tracker.inventoryChangeCount()) {
             resolvedAtInventory = tracker.inventoryChangeCount();
             grant = null;
+            nodes = null;
             variants = tracker.state().accelerators().alternatives(key.needs());
             request = tracker.meter().atLeast(variants.isEmpty() ? key.needs() : variants.get(0));
         }
@@ -194,19 +205,5 @@ public final class RequestClass {
     /** Returns the release count at the last failure, or a negative number if there was none. */
     public long failedAtRelease() {
         return failedAtRelease;
-    }
-
-    /** Records that a job of this priority cannot start by preemption. */
-    public void noVictims(long releaseCount, int priority) {
-        noVictimsAtRelease = releaseCount;
-        noVictimsPriority = priority;
-    }
-
-    public boolean mayHaveVictims(long releaseCount, int priority) {
-        return noVictimsAtRelease != releaseCount || priority > noVictimsPriority;
-    }
-
-    public long noVictimsAtRelease() {
-        return noVictimsAtRelease;
     }
 }

@@ -21,15 +21,19 @@ public record SearchFailure(
     /**
      * What narrowed a search.
      *
-     * @param behindHead whether the backfill reservation was excluded
+     * @param behind the uids of the jobs whose backfill reservations it left out
      * @param domainsMax the limit on the gang's domains, or 0
      * @param avoided the reservation windows that it left out
      * @param closed the windows that the job would overlap with its full time limit
      * @param excluded the nodes on which the job has failed, and that it waits to avoid
      */
     public record Limits(
-            boolean behindHead, int domainsMax, List<Window> avoided, List<Window> closed, Set<String> excluded) {
-        public static final Limits NONE = new Limits(false, 0, List.of(), List.of(), Set.of());
+            List<String> behind, int domainsMax, List<Window> avoided, List<Window> closed, Set<String> excluded) {
+        public static final Limits NONE = new Limits(List.of(), 0, List.of(), List.of(), Set.of());
+
+        public boolean behindHead() {
+            return !behind.isEmpty();
+        }
     }
 
     public static SearchFailure of(WaitReason code, Limits limits) {

@@ -12,43 +12,68 @@ import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.ShrinkOrder;
 import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Divides the allocations of a running gang into the parts that are preempted together: each slice of an elastic group with its
- * spares, and the rest. In an elastic group without slices, each task and each spare is a part. The gang cannot go on without the
- * part that has a group's first task, since the others meet there. Immutable.
+ * Divides the allocations of a running gang into the parts that are preempted together: each spare, each slice of an elastic group, and the
+ * rest. In an elastic group without slices, each task is a part. The gang cannot go on without the slice that has a group's first task,
+ * since the others meet there. Immutable.
  */
 final class GangParts {
+    /** What the gang can do without a part, from the most important to the least. */
+    enum Role {
+        /** The gang stops without it. */
+        CORE,
+
+        /** It belongs to the minimum size, but can leave in place of a surplus part. */
+        MINIMUM,
+        SURPLUS,
+        SPARE
+    }
+
+    /** @param slice its number in the group, or for a spare that of the slice with which it leaves; -1 if there is none */
+    record Part(Role role, String group, int slice, List<Allocation> allocations) {}
+
     private final List<Allocation> all;
-    private final List<List<Allocation>> surplus = new ArrayList<>();
-    private final List<List<Allocation>> others = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
+
     /** Holds how many tasks each elastic group can lose. */
     private final Map<String, Integer> margins = new TreeMap<>();
-    /** Holds the allocation id of each elastic group's first task. */
-    private final Set<String> firstTasks = new TreeSet<>();
 
-    GangParts(ClusterState state, Job job) {
-        JobEntry entry = state.job(job.getUid()).orElseThrow();
+    GangParts(ClusterState state, JobEntry entry) {
         this.all = JobFacts.allocations(state, entry);
-        boolean signalsAll = canSignalAll(state, job);
-        job.getSpec().getGroupsList().stream()
-                .filter(group -> signalsAll && ElasticMembership.canShrink(entry, group))
-                .forEach(group -> divide(state, group));
-        List<Allocation> rest = all.stream()
-                .filter(one -> !margins.containsKey(one.getTask().getGroup()))
-                .toList();
-        if (!rest.isEmpty()) {
-            others.add(rest);
+        Job job = entry.job();
+        List<Allocation> core = new ArrayList<>();
+        for (TaskGroup group : job.getSpec().getGroupsList()) {
+            List<Allocation> own = all.stream()
+                    .filter(one -> one.getTask().getGroup().equals(group.getName()))
+                    .toList();
+            List<Allocation> tasks =
+                    own.stream().filter(one -> !AllocationStates.isSpare(one)).toList();
+            boolean shrinks = ElasticMembership.canShrink(entry, group) && !tasks.isEmpty() && canSignalAll(state, job);
+            core.addAll(shrinks ? divide(state, group, tasks) : tasks);
+            boolean sliced = group.getTopology().getSliceTasks() > 0;
+            own.stream()
+                    .filter(AllocationStates::isSpare)
+                    .forEach(spare -> parts.add(new Part(
+                            Role.SPARE,
+                            group.getName(),
+                            sliced ? GroupSize.slice(group, spare.getTask().getIndex()) : -1,
+                            List.of(spare))));
         }
+        parts.add(new Part(Role.CORE, "", -1, core));
+        Collections.reverse(parts);
+        parts.sort(Comparator.comparing(Part::role));
     }
 
     /** An older agent sends the checkpoint signal only to a task that stops, so a gang that needs it there is stopped whole. */
@@ -59,66 +84,80 @@ final class GangParts {
                         .allMatch(node -> AgentFeatures.takesCheckpointRequests(node.node()));
     }
 
-    private void divide(ClusterState state, TaskGroup group) {
+    /** Adds the group's slices in the {@link ShrinkOrder}, except for the first task's, which it returns. */
+    private List<Allocation> divide(ClusterState state, TaskGroup group, List<Allocation> tasks) {
+        int size = Math.max(1, group.getTopology().getSliceTasks());
         Map<Integer, List<Allocation>> slices = new TreeMap<>();
         NavigableMap<Integer, String> nodes = new TreeMap<>();
-        for (Allocation one : all) {
-            int index = one.getTask().getIndex();
-            if (one.getTask().getGroup().equals(group.getName())) {
-                slices.computeIfAbsent(
-                                group.getTopology().getSliceTasks() == 0 ? index : GroupSize.slice(group, index),
-                                first -> new ArrayList<>())
-                        .add(one);
-                if (!AllocationStates.isSpare(one)) {
-                    if (nodes.isEmpty()) {
-                        firstTasks.add(one.getId());
-                    }
-                    nodes.put(index, one.getNode());
-                }
-            }
+        for (Allocation one : tasks) {
+            slices.computeIfAbsent(one.getTask().getIndex() / size, first -> new ArrayList<>())
+                    .add(one);
+            nodes.put(one.getTask().getIndex(), one.getNode());
         }
-        slices.values().stream().filter(slice -> tasks(slice) == 0).forEach(surplus::add);
-        int margin = nodes.size() - GroupSize.min(group);
+        int margin = tasks.size() - GroupSize.min(group);
         margins.put(group.getName(), margin);
+        int first = nodes.firstKey() / size;
         for (int number : ShrinkOrder.of(state, group, nodes)) {
             List<Allocation> slice = slices.getOrDefault(number, List.of());
-            margin -= tasks(slice);
-            (margin >= 0 ? surplus : others).add(slice);
+            margin -= slice.size();
+            if (number != first) {
+                parts.add(new Part(margin >= 0 ? Role.SURPLUS : Role.MINIMUM, group.getName(), number, slice));
+            }
         }
+        return slices.getOrDefault(first, List.of());
     }
 
-    private static int tasks(List<Allocation> part) {
-        return (int) part.stream().filter(one -> !AllocationStates.isSpare(one)).count();
+    /** Returns the parts in the order in which the gang wants to keep them. */
+    List<Part> byImportance() {
+        return parts;
     }
 
-    /** Returns the first parts in the {@link ShrinkOrder}, as many as the gang can do without. */
-    List<List<Allocation>> surplus() {
-        return surplus;
+    /** Returns whether the gang could not go on without these parts. */
+    boolean stopsWithout(Collection<Part> taken) {
+        Map<String, Integer> lost = new TreeMap<>();
+        for (Part part : taken) {
+            if (part.role() == Role.CORE
+                    || (part.role() != Role.SPARE
+                            && lost.merge(part.group(), part.allocations().size(), Integer::sum)
+                                    > margins.getOrDefault(part.group(), 0))) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** Returns the other parts. A slice among them can still leave in place of a surplus one, unless it is the first. */
-    List<List<Allocation>> others() {
-        return others;
+    /** Returns whether a part is a spare of one of these slices. */
+    static boolean leavesWith(Part spare, Collection<Part> taken) {
+        return spare.role() == Role.SPARE
+                && spare.slice() >= 0
+                && taken.stream()
+                        .anyMatch(part -> part.role() != Role.SPARE
+                                && part.slice() == spare.slice()
+                                && part.group().equals(spare.group()));
     }
 
     /** Returns what has to end with these allocations: their parts, or everything if the gang could not go on without those. */
-    List<Allocation> endingWith(List<Allocation> taken) {
-        Set<String> ids = taken.stream().map(Allocation::getId).collect(Collectors.toCollection(TreeSet::new));
-        List<List<Allocation>> parts = Stream.concat(surplus.stream(), others.stream())
-                .filter(part -> part.stream().anyMatch(one -> ids.contains(one.getId())))
-                .toList();
-        Map<String, Integer> left = new TreeMap<>(margins);
-        parts.forEach(part -> left.merge(part.get(0).getTask().getGroup(), -tasks(part), Integer::sum));
-        List<Allocation> ending = parts.stream().flatMap(List::stream).toList();
-        boolean stopsWhole = ending.stream().map(Allocation::getId).anyMatch(firstTasks::contains)
-                || left.values().stream().anyMatch(margin -> margin < 0);
-        return !parts.isEmpty() && stopsWhole ? lastTaskFirst() : ending;
+    List<Allocation> endingWith(List<Allocation> some) {
+        Set<String> ids = some.stream().map(Allocation::getId).collect(Collectors.toCollection(TreeSet::new));
+        Predicate<Part> hit = part -> part.allocations().stream().anyMatch(one -> ids.contains(one.getId()));
+        List<Part> taken = parts.stream().filter(hit).toList();
+        return inOrderOfEviction(
+                stopsWithout(taken)
+                        ? parts
+                        : parts.stream()
+                                .filter(hit.or(part -> leavesWith(part, taken)))
+                                .toList());
     }
 
-    /** Tasks leave one by one until the gang is too small. In this order, the first ones still count for the last checkpoint. */
-    private List<Allocation> lastTaskFirst() {
-        List<Allocation> reversed = new ArrayList<>(all);
-        Collections.reverse(reversed);
-        return reversed;
+    /** Tasks leave one by one until the gang is too small. With the last task first, the first ones still count for the last checkpoint. */
+    List<Allocation> inOrderOfEviction(List<Part> taken) {
+        Set<String> ids = taken.stream()
+                .flatMap(part -> part.allocations().stream())
+                .map(Allocation::getId)
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<Allocation> ending = new ArrayList<>(all);
+        ending.removeIf(one -> !ids.contains(one.getId()));
+        Collections.reverse(ending);
+        return ending;
     }
 }

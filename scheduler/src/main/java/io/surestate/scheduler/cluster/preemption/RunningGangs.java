@@ -1,11 +1,6 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.quota.Quantities;
-import io.surestate.api.quota.QuotaMeter;
-import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.Job;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.JobEntry;
@@ -15,63 +10,56 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /** Lists the gangs that could be preempted. It computes again only what has changed since the last list. Not thread-safe. */
 final class RunningGangs {
     private final UsageTracker tracker;
-    private Map<String, Levels> byRoot = Collections.emptyMap();
-    private Map<String, Held> byUid = Collections.emptyMap();
-    private Set<String> unready = Set.of();
+    private Map<String, Root> byRoot = Collections.emptyMap();
+    private Map<String, Divided> byUid = Collections.emptyMap();
     private long listedAtInventory = -1;
 
-    /** The guarantee levels of the jobs below one top-level tenant, by uid, which depend only on the allocations there. */
-    private record Levels(List<UsageTracker.Counted> allocations, Map<String, Integer> byJob) {}
+    /** The guarantees below one top-level tenant, with all that they depend on. */
+    private record Root(List<UsageTracker.Counted> allocations, List<GangParts> parts, Guarantees guarantees) {}
 
-    private record Held(JobEntry entry, List<Allocation> allocations, Quantities usage, int size) {}
+    /** @param held is what each of the parts holds */
+    private record Divided(JobEntry entry, GangParts parts, List<TenantUsage.Held> held) {}
 
     RunningGangs(UsageTracker tracker) {
         this.tracker = tracker;
     }
 
-    /** Returns the running gangs of the built-in scheduler that can be stopped now, cheapest first. */
-    List<Victim> cheapestFirst(long now) {
-        followInventory();
-        followLevels();
-        Map<String, Held> held = new LinkedHashMap<>();
-        List<Victim> victims = new ArrayList<>();
-        for (Levels levels : byRoot.values()) {
-            levels.byJob()
-                    .forEach((uid, level) -> tracker.state()
-                            .job(uid)
-                            .filter(entry -> Victim.isStoppable(entry.job()))
-                            .map(entry -> held.computeIfAbsent(uid, first -> held(entry)))
-                            .filter(this::isOnReadyNodes)
-                            .ifPresent(gang -> victims.add(victim(gang, level, now))));
-        }
-        byUid = held;
-        victims.sort(Comparator.comparingDouble(Victim::lostWork)
-                .thenComparingInt(victim -> victim.job().getSpec().getPriority())
-                .thenComparing(victim -> victim.job().getUid(), Comparator.reverseOrder()));
-        return victims;
-    }
-
-    /** A change of the tenants or of the accelerator table also counts as one of the inventory. */
-    private void followInventory() {
+    /** Returns the running gangs of the built-in scheduler that can be stopped now, the newest first. */
+    List<RunningGang> list(long now) {
         if (listedAtInventory != tracker.inventoryChangeCount()) {
+            // A change of the tenants or of the accelerator table also counts as one of the inventory.
             listedAtInventory = tracker.inventoryChangeCount();
             byRoot = Collections.emptyMap();
             byUid = Collections.emptyMap();
-            unready = tracker.nodes().stream()
-                    .filter(node -> !node.ready())
-                    .map(node -> node.node().getName())
-                    .collect(Collectors.toCollection(TreeSet::new));
         }
+        Map<String, Divided> divided = new LinkedHashMap<>();
+        Map<String, Root> roots = new LinkedHashMap<>();
+        List<RunningGang> gangs = new ArrayList<>();
+        allocationsByRoot().forEach((name, allocations) -> {
+            List<Divided> own = allocations.stream()
+                    .map(one -> one.allocation().getTask().getJobUid())
+                    .distinct()
+                    .flatMap(uid -> tracker.state().job(uid).stream())
+                    .filter(entry -> RunningGang.isStoppable(entry.job()))
+                    .map(entry -> divided.computeIfAbsent(entry.job().getUid(), first -> divide(entry)))
+                    .toList();
+            Root root = root(name, allocations, own, divided);
+            roots.put(name, root);
+            own.forEach(gang -> gangs.add(new RunningGang(
+                    gang.entry().job(), tracker.rules(), gang.parts(), gang.held(), root.guarantees(), now)));
+        });
+        byUid = divided;
+        byRoot = roots;
+        gangs.sort(Comparator.comparing(gang -> gang.job.getUid(), Comparator.reverseOrder()));
+        return gangs;
     }
 
-    private void followLevels() {
+    private Map<String, List<UsageTracker.Counted>> allocationsByRoot() {
         Map<String, List<UsageTracker.Counted>> byTenant = new LinkedHashMap<>();
         Map<String, List<UsageTracker.Counted>> allocations = new LinkedHashMap<>();
         for (UsageTracker.Counted one : tracker.counted()) {
@@ -81,55 +69,48 @@ final class RunningGangs {
                                     tracker.tree().path(tenant).get(0), root -> new ArrayList<>()))
                     .add(one);
         }
-        Map<String, Levels> next = new LinkedHashMap<>();
-        allocations.forEach((root, own) -> {
-            Levels known = byRoot.get(root);
-            next.put(root, known != null && known.allocations().equals(own) ? known : levels(own));
-        });
-        byRoot = next;
+        return allocations;
     }
 
-    /** @param allocations come oldest first */
-    private Levels levels(List<UsageTracker.Counted> allocations) {
-        Map<String, Integer> levels = new LinkedHashMap<>();
-        TenantUsage older = new TenantUsage(tracker.tree());
-        for (UsageTracker.Counted one : allocations) {
-            Allocation allocation = one.allocation();
-            if (allocation.hasTask()) {
-                levels.merge(
-                        allocation.getTask().getJobUid(),
-                        Victim.level(older, allocation.getTenant(), one.amounts()),
-                        Math::min);
-            }
-            older.add(allocation.getTenant(), one.amounts());
+    private Root root(
+            String name, List<UsageTracker.Counted> allocations, List<Divided> gangs, Map<String, Divided> divided) {
+        List<GangParts> parts = gangs.stream()
+                .filter(gang -> gang.held().size() > 1)
+                .map(Divided::parts)
+                .toList();
+        Root known = byRoot.get(name);
+        if (known != null
+                && known.allocations().equals(allocations)
+                && known.parts().equals(parts)) {
+            return known;
         }
-        return new Levels(allocations, levels);
+        return new Root(
+                allocations,
+                parts,
+                new Guarantees(
+                        tracker.tree(),
+                        allocations,
+                        uid -> Optional.ofNullable(divided.get(uid))
+                                .filter(gang -> gang.held().size() > 1)
+                                .map(Divided::parts)));
     }
 
     /** A job's allocations change only with its entry, except for its spares and their shares of budgets and fabric pools. */
     @SuppressWarnings("ReferenceEquality") // Entries are immutable, and slow to compare.
-    private Held held(JobEntry entry) {
-        Held known = byUid.get(entry.job().getUid());
+    private Divided divide(JobEntry entry) {
+        Divided known = byUid.get(entry.job().getUid());
         if (known != null
                 && known.entry() == entry
                 && tracker.state().domains().isEmpty()
                 && PendingGang.isRigid(entry.job().getSpec())) {
             return known;
         }
-        List<Allocation> allocations = JobFacts.allocations(tracker.state(), entry);
-        Quantities usage = tracker.held(allocations).amounts();
-        return new Held(entry, allocations, usage, QuotaMeter.size(usage));
-    }
-
-    private boolean isOnReadyNodes(Held gang) {
-        return unready.isEmpty() || gang.allocations().stream().noneMatch(one -> unready.contains(one.getNode()));
-    }
-
-    private static Victim victim(Held gang, int level, long now) {
-        Job job = gang.entry().job();
-        long since = Math.max(
-                JobFacts.startedAt(job), job.getStatus().getCheckpoint().getCommittedMillis());
-        return new Victim(
-                job, gang.allocations(), gang.usage(), level, (double) Math.max(0, now - since) * gang.size());
+        GangParts parts = new GangParts(tracker.state(), entry);
+        return new Divided(
+                entry,
+                parts,
+                parts.byImportance().stream()
+                        .map(part -> tracker.held(part.allocations()))
+                        .toList());
     }
 }

@@ -1,281 +1,216 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.limits.LedgerLimits;
-import io.surestate.api.quota.Quantities;
-import io.surestate.api.v1.Claim;
-import io.surestate.api.v1.GangPlacement;
-import io.surestate.api.v1.Placement;
-import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.cluster.job.JobFacts;
-import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.usage.QuotaPlacer;
-import io.surestate.scheduler.cluster.usage.UsageTracker;
-import io.surestate.scheduler.gang.Bisection;
-import io.surestate.scheduler.jobclass.ClassRules;
-import io.surestate.scheduler.tenant.TenantTree;
-import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.statemachine.state.ConsumableTable;
+import io.surestate.api.GroupSize;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.statemachine.state.query.DisruptionBudgets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.IntFunction;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the cheapest gangs whose preemption lets one job start at a given guarantee level, on the fewest domains. Single use.
- *
- * <p>The job outranks each victim by level, or by priority at the same level, and a running gang's rank never falls.
- * The ranks of the running gangs therefore only improve, which rules out cycles. A job of a preemptible class
- * ranks below all others, and among its kind by the priority of its classes.
+ * Finds the victims that make room for one claimant with the least harm. It starts from the {@link VictimOrders}, and then branches: any
+ * other set lacks a victim of the one that it has. On a small cluster that is exhaustive, and on a large one it stops early. Single use.
  */
 final class VictimSearch {
-    /** At most this many searches try to spare a single victim. */
-    private static final int SPARING_PROBES_MAX = 64;
+    private static final int BRANCHES_MAX = 128;
 
-    private final UsageTracker tracker;
-    private final VictimProbes withAll;
-    private final VictimProbes withSome;
-    private final PendingJobs.Entry job;
-    private final String tenant;
-    private final NodeScope scope;
-    private final int level;
-    /** Holds the gang as the probes place it. */
-    private PendingGang request;
+    /** A branch costs time in proportion to the nodes. */
+    private static final int NODE_VISITS_MAX = 4_096;
 
-    private record Solution(List<Victim> victims, GangPlacement placement) {
-        int evictions() {
-            return victims.stream()
-                    .mapToInt(victim -> victim.allocations().size())
-                    .sum();
-        }
+    private final PreemptionPlan plan;
+    private final PreemptionRights rights;
+    private final VictimTrials trials;
+    private final MinimalVictims minimal;
+    private List<Victim> candidates = List.of();
+    private Victim.Kind worst = Victim.Kind.SPARE;
+    private Optional<VictimSet> best = Optional.empty();
+    private Map<String, Integer> shortfalls = Collections.emptyMap();
+    private int branchesLeft;
+
+    VictimSearch(PreemptionPlan plan, PreemptionRights rights, VictimTrials trials) {
+        this.plan = plan;
+        this.rights = rights;
+        this.trials = trials;
+        this.minimal = new MinimalVictims(trials);
     }
 
-    VictimSearch(
-            UsageTracker tracker,
-            VictimProbes withAll,
-            VictimProbes withSome,
-            PendingJobs.Entry job,
-            NodeScope scope,
-            int level) {
-        this.tracker = tracker;
-        this.withAll = withAll;
-        this.withSome = withSome;
-        this.job = job;
-        this.tenant = job.job().getTenant();
-        this.level = level;
-        this.request = job.gang(tracker).smallest();
-        this.scope = level == 0 ? scope : onGuaranteedDevices(scope);
+    /** Returns, for each service, the replicas that would have made room but for its {@code minReady}. */
+    Map<String, Integer> shortfalls() {
+        return shortfalls;
     }
 
-    /**
-     * Narrows the scope to the guaranteed device classes, if only some classes of the requested devices are guaranteed.
-     */
-    private NodeScope onGuaranteedDevices(NodeScope all) {
-        TenantTree.Member member = tracker.tree().ancestry(tenant).get(level - 1);
-        Quantities request = job.requests().request(tracker);
-        return member.guarantees(request, request) || request.devices().signum() == 0
-                ? all
-                : all.filter(node -> tracker.meter()
-                        .hasAny(tracker.spec(node), member.guaranteed().keySet()));
-    }
-
-    /**
-     * Returns the evictions and the placement as one gang of a plan, so that nothing is evicted unless the job gets its
-     * resources.
-     *
-     * @param running the running gangs, cheapest first
-     */
-    Optional<GangPlacement> among(List<Victim> running) {
-        List<Victim> candidates = running.stream().filter(this::outranks).toList();
-        Map<Integer, Optional<Solution>> probes = new LinkedHashMap<>();
-        request = job.gang(tracker).smallest();
-        if (withSome.fewest(request, candidates) > candidates.size()) {
+    /** @param all the candidates, in the order of {@link VictimOrders#byHarm} */
+    Optional<Preemption> among(List<Victim> all) {
+        if (trials.fewest(all) > all.size()) {
             return Optional.empty();
         }
-        Optional<Solution> stoppingAll = probe(withAll, candidates);
-        if (stoppingAll.isEmpty()) {
-            return Optional.empty();
+        if (trials.fits(List.of()).isPresent()) {
+            best = Optional.of(new VictimSet(List.of()));
+        } else if (keepClose(all)) {
+            for (Victim.Kind kind : Victim.Kind.values()) {
+                if (best.isEmpty() && (kind == Victim.Kind.WHOLE || all.stream().anyMatch(one -> one.kind() == kind))) {
+                    worst = kind;
+                    candidates = kind == Victim.Kind.WHOLE
+                            ? all
+                            : all.stream()
+                                    .filter(one -> one.kind().compareTo(kind) <= 0)
+                                    .toList();
+                    search();
+                }
+            }
         }
-        probes.put(candidates.size(), stoppingAll);
-        keepClose(withAll.scheduler().lastDomains());
-        int fewest = withSome.fewest(request, candidates);
-        IntFunction<Optional<Solution>> cheapest = count -> probes.computeIfAbsent(
-                count, same -> count < fewest ? Optional.empty() : probe(candidates.subList(0, count)));
-        int needed = Bisection.first(
-                        level == 0 ? 1 : 0,
-                        candidates.size() + 1,
-                        count -> cheapest.apply(count).isPresent())
-                .orElse(candidates.size());
-        return cheapest.apply(needed)
-                .map(this::spare)
-                .map(this::join)
-                .filter(solution -> level > 0 || !solution.victims().isEmpty())
-                .map(this::plan)
-                .filter(gang -> gang.getEvictionsCount() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
+        return best.map(victims ->
+                new Preemption(rights, victims, trials.fits(victims.all()).orElseThrow()));
     }
 
-    /** Limits the gang to the domains that it gets with all candidates gone. If it fits without victims, closeness is worth none. */
-    private void keepClose(int domains) {
-        if (domains > 0 && job.requests().places > 1 && probe(List.of()).isEmpty()) {
-            request = request.withDomainsMax(domains);
-        }
-    }
-
-    private boolean outranks(Victim victim) {
-        ClassRules rules = tracker.rules();
-        if (rules.mayPreempt(job.job(), victim.job())) {
+    /** Limits a gang that starts to the domains that it gets with all candidates gone. Returns false if it does not fit even then. */
+    private boolean keepClose(List<Victim> all) {
+        Claimant claimant = trials.claimant();
+        if (claimant.kind() != Claimant.Kind.START
+                || GroupSize.places(claimant.job().getSpec()) == 1) {
             return true;
         }
-        if (rules.isPreemptible(job.job())) {
+        if (trials.fitsWithoutAll(all).isEmpty()) {
             return false;
         }
-        if (victim.job().getTenant().equals(tenant)) {
-            return tracker.tree().member(tenant).tenant().getPreemptLowerPriority()
-                    && rules.priority(victim.job()) < rules.priority(job.job())
-                    && victim.level() <= level;
-        }
-        int common = tracker.tree().commonDepth(tenant, victim.job().getTenant());
-        return victim.level() <= common && common < level;
-    }
-
-    private Optional<Solution> probe(List<Victim> victims) {
-        return probe(withSome, victims);
-    }
-
-    private Optional<Solution> probe(VictimProbes probes, List<Victim> victims) {
-        TenantUsage usage = tracker.usage().overlay();
-        subtract(victims, usage);
-        probes.showWithout(victims);
-        return new QuotaPlacer(probes.scheduler(), tracker)
-                .place(request, job.accounts(), usage, scope)
-                .placement()
-                .filter(placement -> reachesLevel(placement, usage))
-                .map(placement -> new Solution(victims, placement));
-    }
-
-    /** A gang counts as a running job until its last part is stopped. */
-    private void subtract(List<Victim> victims, TenantUsage usage) {
-        Map<String, Integer> remaining = new TreeMap<>();
-        for (Victim victim : victims) {
-            if (sharesLimit(victim)) {
-                int left = remaining.computeIfAbsent(victim.job().getUid(), this::countAllocations)
-                        - victim.allocations().size();
-                remaining.put(victim.job().getUid(), left);
-                usage.add(
-                        tracker.rules().accounts(victim.job()),
-                        tracker.held(victim.allocations()),
-                        -1,
-                        left == 0 ? -1 : 0);
-            } else if (tracker.tree().commonDepth(tenant, victim.job().getTenant()) > 0
-                    || tenant.equals(victim.job().getTenant())) {
-                // The usage of unrelated tenants has no part in the job's quotas and guarantees.
-                usage.add(victim.job().getTenant(), victim.usage().times(-1));
-            }
-        }
-    }
-
-    private int countAllocations(String uid) {
-        return JobFacts.allocations(tracker.state(), tracker.state().job(uid).orElseThrow())
-                .size();
-    }
-
-    private boolean sharesLimit(Victim victim) {
-        return !job.accounts().limits().isEmpty()
-                && !Collections.disjoint(
-                        job.accounts().limits(),
-                        tracker.rules().accounts(victim.job()).limits());
-    }
-
-    /**
-     * Returns whether every task of the gang has the guarantee level, computed task by task as {@link Victim} will do
-     * it.
-     */
-    private boolean reachesLevel(GangPlacement gang, TenantUsage before) {
-        TenantUsage usage = before.overlay();
-        for (Placement placement : gang.getPlacementsList()) {
-            Quantities task = tracker.meter().of(placement.getClaim(), tracker.spec(placement.getNode()));
-            if (Victim.level(usage, tenant, task) < level) {
-                return false;
-            }
-            usage.add(tenant, task);
+        int domains = plan.withAll.lastDomains();
+        if (domains > 0) {
+            trials.ask(claimant.asking(claimant.gang().withDomainsMax(domains), claimant.places()));
         }
         return true;
     }
 
-    /** Drops the victims that are not needed: first those on other nodes, then single ones, most expensive first. */
-    private Solution spare(Solution found) {
-        Set<String> nodes = found.placement().getPlacementsList().stream()
-                .map(Placement::getNode)
-                .collect(Collectors.toCollection(TreeSet::new));
-        Predicate<Victim> onNodes =
-                victim -> victim.allocations().stream().anyMatch(allocation -> nodes.contains(allocation.getNode()));
-        Predicate<Victim> related =
-                victim -> tracker.tree().commonDepth(tenant, victim.job().getTenant()) > 0
-                        || sharesLimit(victim)
-                        || victim.allocations().stream().anyMatch(ConsumableTable::in);
-        Solution best = probe(found.victims().stream().filter(onNodes).toList())
-                .or(() -> probe(
-                        found.victims().stream().filter(onNodes.or(related)).toList()))
-                .orElse(found);
-        return spareSingly(best.victims().size() > SPARING_PROBES_MAX ? spareOtherDevices(best) : best);
-    }
-
-    /** Keeps only the victims whose devices the job takes, if it fits then. A large elastic gang has too many parts to try each. */
-    private Solution spareOtherDevices(Solution found) {
-        Set<String> taken = found.placement().getPlacementsList().stream()
-                .flatMap(task -> devices(task.getNode(), task.getClaim()))
-                .collect(Collectors.toCollection(TreeSet::new));
-        return probe(found.victims().stream()
-                        .filter(victim -> victim.allocations().stream()
-                                .flatMap(one -> devices(one.getNode(), one.getClaim()))
-                                .anyMatch(taken::contains))
-                        .toList())
-                .orElse(found);
-    }
-
-    private static Stream<String> devices(String node, Claim claim) {
-        return claim.getDevicesList().stream().map(device -> node + "/" + device.getOrdinal());
-    }
-
-    private Solution spareSingly(Solution found) {
-        Solution best = found;
-        List<Victim> victims = found.victims();
-        for (int i = victims.size() - 1; i >= Math.max(0, victims.size() - SPARING_PROBES_MAX); i--) {
-            Victim spared = victims.get(i);
-            best = probe(best.victims().stream()
-                            .filter(victim -> !victim.allocations().equals(spared.allocations()))
-                            .toList())
-                    .orElse(best);
+    private void search() {
+        Optional<List<Victim>> first = minimal.among(List.of(), candidates);
+        if (first.isEmpty()) {
+            return;
         }
-        return best;
-    }
-
-    /** An elastic gang that has to stop whole frees more than its chosen parts, which may spare other victims. */
-    private Solution join(Solution found) {
-        Solution joined = new Solution(Victim.joined(tracker, found.victims()), found.placement());
-        return joined.evictions() > found.evictions() || found.victims().size() > SPARING_PROBES_MAX
-                ? spareSingly(joined)
-                : joined;
-    }
-
-    private GangPlacement plan(Solution solution) {
-        GangPlacement.Builder gang = solution.placement().toBuilder().setNominate(true);
-        for (Victim victim : solution.victims()) {
-            String why =
-                    victim.job().getTenant().equals(tenant) || tracker.rules().mayPreempt(job.job(), victim.job())
-                            ? "higher priority of "
-                            : "borrowed quota reclaimed for ";
-            gang.addAllEvictions(
-                    JobFacts.evictions(victim.allocations(), why + JobFacts.nameFor(victim.job(), job.job())));
+        consider(first.get());
+        List<Victim> cheaper = cheaper(List.of(), candidates);
+        if (trials.fewest(cheaper) > cheaper.size()
+                || best.filter(set -> set.harm() == 0).isPresent()) {
+            return;
         }
-        return gang.build();
+        VictimOrders orders = new VictimOrders(
+                cheaper,
+                trials.free(),
+                plan.tracker.meter(),
+                trials.claimant().missing().variants().get(0));
+        Stream.of(orders.byNode(), orders.byDomain())
+                .distinct()
+                .forEach(order -> minimal.among(List.of(), order).ifPresent(this::consider));
+        branchesLeft = Math.min(BRANCHES_MAX, NODE_VISITS_MAX / Math.max(1, plan.views.size()));
+        branch(List.of(), orders.byNode());
+    }
+
+    /** Looks at the sets that have all the given victims, and otherwise only allowed ones. */
+    private void branch(List<Victim> given, List<Victim> allowed) {
+        if (branchesLeft-- <= 0) {
+            return;
+        }
+        List<Victim> others = new ArrayList<>(cheaper(given, allowed));
+        Optional<List<Victim>> found = minimal.among(given, others);
+        if (found.isEmpty()) {
+            return;
+        }
+        consider(
+                given.isEmpty()
+                        ? found.get()
+                        : minimal.among(List.of(), MinimalVictims.joined(given, found.get()))
+                                .orElse(found.get()));
+        List<Victim> kept = new ArrayList<>(given);
+        for (Victim victim : found.get().stream()
+                .sorted(Comparator.comparingDouble(one -> -one.harm()))
+                .toList()) {
+            others.remove(victim);
+            branch(List.copyOf(kept), others);
+            kept.add(victim);
+            VictimSet set = new VictimSet(kept);
+            if (branchesLeft <= 0 || set.kind().compareTo(worst) > 0 || !improves(set.harm())) {
+                break;
+            }
+        }
+    }
+
+    /** Returns the allowed victims that could be part of a better set, together with the given ones. */
+    private List<Victim> cheaper(List<Victim> given, List<Victim> allowed) {
+        VictimSet set = new VictimSet(given);
+        return allowed.stream()
+                .filter(one -> improves(set.harm() + (set.gangs().contains(one.gang) ? 0 : one.leastHarm())))
+                .toList();
+    }
+
+    private boolean improves(double harm) {
+        return best.isEmpty() || harm < best.get().harm();
+    }
+
+    private void consider(List<Victim> found) {
+        VictimSet set = minimal.completed(found);
+        if (isAllowed(set)) {
+            VictimSet lowest = withLowestPriorities(set);
+            best = improves(lowest.harm()) ? Optional.of(lowest) : best;
+        }
+    }
+
+    private boolean isAllowed(VictimSet set) {
+        if (set.kind().compareTo(worst) > 0
+                || trials.fits(set.all()).isEmpty()
+                || !rights.allows(set, trials.usageWithout(set.all()))) {
+            return false;
+        }
+        DisruptionBudgets budgets = plan.budgets();
+        set.gangs().stream()
+                .filter(gang -> set.kindOf(gang) != Victim.Kind.SPARE)
+                .forEach(gang -> budgets.take(gang.job));
+        shortfalls = shortfalls.isEmpty() ? new TreeMap<>(budgets.shortfalls()) : shortfalls;
+        return budgets.shortfalls().isEmpty();
+    }
+
+    /** Replaces each gang by jobs of its tenant with a lower priority, as long as those make room too. */
+    private VictimSet withLowestPriorities(VictimSet found) {
+        VictimSet set = found;
+        Deque<RunningGang> unchecked = new ArrayDeque<>(found.gangs());
+        Map<String, Integer> lowest = new LinkedHashMap<>();
+        candidates.forEach(one -> lowest.merge(one.gang.job.getTenant(), one.gang.priority, Math::min));
+        int searchesMax = trials.searches() + BRANCHES_MAX;
+        while (!unchecked.isEmpty() && trials.searches() < searchesMax) {
+            RunningGang gang = unchecked.remove();
+            if (set.gangs().contains(gang)
+                    && set.kindOf(gang) == worst
+                    && gang.priority > lowest.getOrDefault(gang.job.getTenant(), gang.priority)) {
+                Optional<VictimSet> replaced = replaced(set, gang);
+                if (replaced.isPresent()) {
+                    set = replaced.get();
+                    unchecked = new ArrayDeque<>(set.gangs());
+                }
+            }
+        }
+        return set;
+    }
+
+    private Optional<VictimSet> replaced(VictimSet set, RunningGang gang) {
+        List<Victim> others =
+                set.all().stream().filter(one -> !one.gang.equals(gang)).toList();
+        Set<Victim> chosen = new LinkedHashSet<>(others);
+        List<Victim> lower = candidates.stream()
+                .filter(one -> one.gang.priority < gang.priority
+                        && one.gang.job.getTenant().equals(gang.job.getTenant())
+                        && !chosen.contains(one))
+                .sorted(Comparator.comparingInt(one -> one.gang.priority))
+                .toList();
+        return minimal.among(others, lower)
+                .flatMap(added -> minimal.among(List.of(), MinimalVictims.joined(added, others)))
+                .map(minimal::completed)
+                .filter(this::isAllowed);
     }
 }

@@ -6,6 +6,7 @@ import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
@@ -143,6 +144,10 @@ public final class QuotaPlacer {
             return new Result(Optional.empty(), violation);
         }
         Optional<GangPlacement> placement = scheduler.take(gang.withVariants(variants), scope);
+        if (!gang.joined().isEmpty()) {
+            placement = placement.map(placed -> withoutExcessSpares(
+                    gang, placed, held -> usage.violation(accounts, held, jobs).isPresent()));
+        }
         Optional<TenantUsage.Held> held = placement.map(tracker::held);
         violation = held.flatMap(placed -> usage.violation(accounts, placed, jobs));
         if (violation.isPresent()) {
@@ -150,6 +155,26 @@ public final class QuotaPlacer {
             return new Result(Optional.empty(), violation, held.orElseThrow().nodes());
         }
         return new Result(placement, Optional.empty());
+    }
+
+    /** A gang that grows keeps the spares for which the quota has room. They are the last of its placements. */
+    private GangPlacement withoutExcessSpares(
+            PendingGang gang, GangPlacement placed, Predicate<TenantUsage.Held> exceeds) {
+        GangPlacement.Builder kept = placed.toBuilder();
+        for (int last = placed.getPlacementsCount() - 1;
+                last > 0 && isSpare(gang, placed.getPlacements(last));
+                last--) {
+            if (!exceeds.test(tracker.held(kept.build()))) {
+                break;
+            }
+            kept.removePlacements(last);
+        }
+        return kept.build();
+    }
+
+    private static boolean isSpare(PendingGang gang, Placement task) {
+        return gang.variants().get(0).getGroupsList().stream()
+                .anyMatch(group -> group.getName().equals(task.getGroup()) && task.getIndex() >= group.getCount());
     }
 
     /**
@@ -183,7 +208,9 @@ public final class QuotaPlacer {
             if (more < wanted) {
                 int step = Math.max(1, group.getTopology().getSliceTasks());
                 int target = Math.min(GroupSize.target(group), (tasks + more) / step * step);
-                shrunk.getGroupsBuilder(i).setSpares(0).setTargetCount(Math.max(GroupSize.min(group), target));
+                shrunk.getGroupsBuilder(i)
+                        .setSpares(gang.joined().isEmpty() ? 0 : group.getSpares())
+                        .setTargetCount(Math.max(GroupSize.min(group), target));
             }
             taken = taken.plus(each.times(more));
         }

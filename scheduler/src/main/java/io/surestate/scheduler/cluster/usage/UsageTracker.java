@@ -47,6 +47,7 @@ public final class UsageTracker {
     private final Set<String> changedTenants = new TreeSet<>();
     private final CompletingJobs completing = new CompletingJobs();
     private final FewestDomains fewestDomains = new FewestDomains();
+    private final EligibleNodes eligibleNodes = new EligibleNodes();
     private ClusterState state = ClusterState.empty();
     private List<NodeEntry> inOrder = List.of();
     private QuotaMeter meter = new QuotaMeter(List.of());
@@ -169,6 +170,10 @@ public final class UsageTracker {
 
     public FewestDomains fewestDomains() {
         return fewestDomains.in(state, inventoryChangeCount);
+    }
+
+    public EligibleNodes eligibleNodes() {
+        return eligibleNodes.in(state, inventoryChangeCount);
     }
 
     public ImexShortage imex() {

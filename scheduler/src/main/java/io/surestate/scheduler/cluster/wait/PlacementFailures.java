@@ -8,11 +8,11 @@ import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
@@ -49,7 +49,7 @@ final class PlacementFailures {
     private final WaitClassifier waits = new WaitClassifier(tracker, scheduler);
     private final Map<List<Object>, NodeScope> scopes = new LinkedHashMap<>();
     private Optional<WaitRecords.Version> shown = Optional.empty();
-    private Reserved reserved = Reserved.NOTHING;
+    private BackfillReservations reservations = BackfillReservations.NONE;
     private Optional<String> withheld = Optional.empty();
     private Optional<String> quarantined = Optional.empty();
     private Optional<DeviceConditionReason> unready = Optional.empty();
@@ -69,7 +69,7 @@ final class PlacementFailures {
                         ? views.of(state, tracker.nodes(), NodeSignals.NONE)
                         : new FutureViews(state, planned, true).after(List.of()));
         shown = Optional.of(records.version());
-        reserved = records.searches().head().map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
+        reservations = records.searches().reservations();
         scopes.clear();
         withheld = Optional.empty();
         quarantined = Optional.empty();
@@ -131,8 +131,8 @@ final class PlacementFailures {
 
     private NodeScope scope(SearchFailure.Limits limits) {
         return scopes.computeIfAbsent(
-                List.of(limits.avoided(), limits.behindHead()),
-                same -> NodeScope.outside(limits.avoided()).without(limits.behindHead() ? reserved : Reserved.NOTHING));
+                List.of(limits.avoided(), limits.behind()),
+                same -> OpenNodes.outside(limits.avoided(), reservations.of(limits.behind())));
     }
 
     /** A reason begins with a reservation only if the job would fit but for it. */
@@ -172,7 +172,7 @@ final class PlacementFailures {
                 .map(OversizedNodesFilter::new);
         String filtered = Stream.concat(
                         Stream.concat(gang.avoided().hung().ifActive().stream(), oversized),
-                        NodeFilters.ofJob(blamed, gang.avoided().excluded(), Optional.empty()).stream())
+                        NodeFilters.ofJob(blamed, gang.avoided().excluded(), List.of()).stream())
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));

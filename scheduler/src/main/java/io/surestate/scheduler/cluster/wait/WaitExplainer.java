@@ -4,6 +4,7 @@ import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -62,10 +63,9 @@ public final class WaitExplainer {
     }
 
     private String behindHead(Job job, SearchFailure failure) {
-        return records.searches()
-                .head()
-                .filter(other ->
-                        failure.limits().behindHead() && failure.violation().isEmpty())
+        return records.searches().reservations().of(failure.limits().behind()).all().stream()
+                .filter(any -> failure.violation().isEmpty())
+                .findFirst()
                 .map(other -> "; " + other.filterFor(job).reason() + ": " + other.describe())
                 .orElse("");
     }
@@ -98,16 +98,15 @@ public final class WaitExplainer {
     private Optional<SearchFailure> failure(PendingJobs.Entry entry) {
         WaitRecords.Searches searches = records.searches();
         Job job = entry.job();
-        boolean isHead = searches.head()
-                .filter(head -> head.job().getUid().equals(job.getUid())
-                        && head.job()
-                                .getSpec()
-                                .getJobClass()
-                                .equals(job.getSpec().getJobClass()))
-                .isPresent();
+        boolean isHead = searches.reservations().all().stream()
+                .map(BackfillReservation::job)
+                .anyMatch(head -> head.getUid().equals(job.getUid())
+                        && head.getSpec().getJobClass().equals(job.getSpec().getJobClass()));
         return records.failureOf(entry.limited())
                 .or(() -> Optional.ofNullable(searches.ignoringCordons().get(job.getUid())))
-                .or(() -> isHead ? searches.headFailure() : records.failureOf(entry.requests()));
+                .or(() -> isHead
+                        ? Optional.ofNullable(searches.headFailures().get(job.getUid()))
+                        : records.failureOf(entry.requests()));
     }
 
     /** Returns the maximum quota or class limit that a queued job exceeded when its request was last tried. */

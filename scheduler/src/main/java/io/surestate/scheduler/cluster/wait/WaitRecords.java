@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster.wait;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
@@ -33,18 +33,18 @@ public record WaitRecords(
      * @param pass its number
      * @param failures are those of {@link PendingJobs#failures}
      * @param ignoringCordons holds the failures of the jobs that ignore cordons, by uid
-     * @param headFailure says why the head did not fit. Its request class cannot, because that also records the failures of jobs behind it
+     * @param headFailures says by uid why each head did not fit. Its request class cannot, because that also records the failures of jobs behind it
      * @param uncommitted the jobs that the pass has placed, while the state does not have them
      */
     public record Searches(
             long pass,
             Map<Object, SearchFailure> failures,
             Map<String, SearchFailure> ignoringCordons,
-            Optional<BackfillReservation> head,
-            Optional<SearchFailure> headFailure,
+            BackfillReservations reservations,
+            Map<String, SearchFailure> headFailures,
             List<PlannedGang> uncommitted) {
         public Searches with(List<PlannedGang> placed) {
-            return new Searches(pass, failures, ignoringCordons, head, headFailure, List.copyOf(placed));
+            return new Searches(pass, failures, ignoringCordons, reservations, headFailures, List.copyOf(placed));
         }
     }
 

@@ -90,7 +90,7 @@ final class Driver {
     }
 
     List<BackfillReservation> reservations() {
-        return queue.head().stream().toList();
+        return queue.reservations().all();
     }
 
     void sync() {

@@ -17,6 +17,7 @@ import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.recurring.RecurringJobs;
@@ -195,7 +196,7 @@ public final class SchedulingLoop implements Controller {
                 state,
                 timestamp(state),
                 queue.map(PublishedQueue::preallocated).orElse(List.of()),
-                queue.flatMap(PublishedQueue::head));
+                queue.map(PublishedQueue::reservations).orElse(BackfillReservations.NONE));
     }
 
     /** Reads the queue between two passes. Any thread may call this. Fails with {@link Refused} unless this server leads. */

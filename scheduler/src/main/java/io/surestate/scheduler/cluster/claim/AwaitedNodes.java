@@ -1,0 +1,64 @@
+package io.surestate.scheduler.cluster.claim;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The nodes that a queued job could use, while it is too young for a backfill reservation. Growth stays off them, since a gang keeps what
+ * it has added until it ends.
+ *
+ * @param untilMillis the timestamp from which the job can get a reservation
+ */
+public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
+    private record Place(String tenant, BitSet nodes, List<Window> closed) {}
+
+    /** Returns them for the jobs that lack only resources and have no reservation, once for each tenant and set of nodes. */
+    public static List<AwaitedNodes> of(
+            UsageTracker tracker, PendingJobs pending, BackfillPlanner planner, OpenNodes open) {
+        ReservationCalendar calendar = open.calendar();
+        long reserveAfter = tracker.state().meta().getSettings().getKeepRoomAfterMillis();
+        Map<Place, AwaitedNodes> byPlace = new LinkedHashMap<>();
+        for (PendingJobs.Entry entry : pending.entries()) {
+            Job job = entry.job();
+            long until = JobFacts.queuedSince(job) + reserveAfter;
+            if (until <= calendar.now()
+                    || !lacksResources(entry)
+                    || open.reservations().has(job.getUid())
+                    || !planner.probeUsableHardware(entry)) {
+                continue;
+            }
+            Place place = new Place(
+                    job.getTenant(),
+                    entry.requests().nodes(tracker),
+                    calendar.closedTo(
+                            tracker.tree().path(job.getTenant()),
+                            JobFacts.shortestLimit(job),
+                            entry.requests().key.needs()));
+            AwaitedNodes known = byPlace.get(place);
+            if (known == null || tracker.rules().priority(job) > tracker.rules().priority(known.job())) {
+                Predicate<String> nodes = tracker.eligibleNodes()
+                        .contains(place.nodes())
+                        .and(node -> place.closed().stream().noneMatch(window -> window.hasNode(node)));
+                byPlace.put(place, new AwaitedNodes(job, nodes, until));
+            }
+        }
+        return List.copyOf(byPlace.values());
+    }
+
+    private static boolean lacksResources(PendingJobs.Entry entry) {
+        SearchFailure failure = entry.requests().lastFailure;
+        return entry.limited().violation().isEmpty() && failure != null && failure.is(WaitCode.WAIT_CODE_RESOURCES);
+    }
+}

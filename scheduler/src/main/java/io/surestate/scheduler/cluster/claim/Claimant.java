@@ -1,0 +1,167 @@
+package io.surestate.scheduler.cluster.claim;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.SuspectNodes;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.jobclass.JobGrant;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A job that wants resources.
+ *
+ * @param gang is the request
+ * @param millis how long the job may keep what it gets
+ * @param places how many tasks and spares it must get, or 0 if any placement will do
+ */
+public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accounts, long millis, int places) {
+    /** Why it wants them. */
+    public enum Kind {
+        START,
+
+        /** A running gang adds tasks or spares. */
+        GROWTH,
+
+        /** A gang replaces tasks or moves after a fault, and its time limit begins anew. */
+        RESTART
+    }
+
+    /** Returns the claim of a queued job. */
+    public static Claimant starting(UsageTracker tracker, PendingJobs.Entry entry) {
+        return new Claimant(
+                Kind.START, entry.job(), entry.gang(tracker), entry.accounts(), JobFacts.limit(entry.job()), 0);
+    }
+
+    /** Returns the claim of a nominated job to start elsewhere. */
+    public static Claimant starting(UsageTracker tracker, Job job) {
+        PendingGang gang = gang(tracker, job, JobFacts.toPlace(job), List.of(), SuspectNodes.forGrowth(job));
+        return new Claimant(Kind.START, job, gang, tracker.rules().accounts(job), JobFacts.limit(job), 0);
+    }
+
+    /** Returns the claim of a running gang at this timestamp, for all that it lacks. */
+    public static Claimant growing(UsageTracker tracker, JobEntry entry, long now) {
+        Job job = entry.job();
+        long expires = job.getStatus().getExpiresMillis();
+        long left = expires == 0
+                ? QueuedJob.UNLIMITED
+                : expires + tracker.state().meta().getWallOffsetMillis() - now;
+        List<PendingGang.Joined> joined = Stream.concat(
+                        entry.tasks().stream()
+                                .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
+                                .map(task -> new PendingGang.Joined(task.getGroup(), task.getIndex(), task.getNode())),
+                        tracker.state().sparesOf(job.getUid()).stream().map(Claimant::joined))
+                .toList();
+        PendingGang gang = gang(tracker, job, job.getSpec(), joined, SuspectNodes.forGrowth(job));
+        return new Claimant(Kind.GROWTH, job, gang, tracker.rules().accounts(job), left, 0);
+    }
+
+    /** Returns the claim of a running gang that gives up all its tasks in order to move. */
+    public static Claimant moving(UsageTracker tracker, Job job) {
+        PendingGang gang = gang(tracker, job, job.getSpec(), List.of(), SuspectNodes.forGrowth(job));
+        return new Claimant(Kind.RESTART, job, gang, tracker.rules().accounts(job), JobFacts.limit(job), 0);
+    }
+
+    /** Returns the claim of a gang that restarts in place, for its minimum size. Further tasks and spares join once it runs. */
+    public static Claimant replacing(UsageTracker tracker, Job job, List<Allocation> kept) {
+        Set<String> excluded = new TreeSet<>(SuspectNodes.forGrowth(job));
+        excluded.addAll(job.getStatus().getRestart().getSuspectNodesList());
+        PendingGang any = gang(
+                tracker, job, job.getSpec(), kept.stream().map(Claimant::joined).toList(), excluded);
+        PendingGang gang = any.withVariants(any.variants().stream()
+                        .filter(variant -> any.variants().size() == 1
+                                || kept.stream().allMatch(one -> isOf(tracker, variant, one)))
+                        .toList())
+                .avoiding(new AvoidedNodes(
+                        excluded,
+                        List.of(),
+                        any.avoided().oversized(),
+                        any.avoided().hung()))
+                .smallest();
+        int missing = job.getSpec().getGroupsList().stream()
+                .mapToInt(group -> Math.max(0, GroupSize.min(group) - tasks(gang, group)))
+                .sum();
+        return new Claimant(Kind.RESTART, job, gang, tracker.rules().accounts(job), JobFacts.limit(job), missing);
+    }
+
+    private static PendingGang gang(
+            UsageTracker tracker, Job job, JobSpec spec, List<PendingGang.Joined> joined, Set<String> excluded) {
+        return new PendingGang(
+                job.getUid(),
+                job.getGeneration(),
+                job.getStatus().getAttempt(),
+                tracker.state().accelerators().alternatives(spec),
+                joined,
+                true,
+                AvoidedNodes.of(job, excluded)
+                        .withOversized(JobGrant.of(tracker.state(), job).oversized())
+                        .withHung(tracker.hungPaths().filterFor(job)));
+    }
+
+    private static PendingGang.Joined joined(Allocation held) {
+        return new PendingGang.Joined(held.getTask().getGroup(), held.getTask().getIndex(), held.getNode());
+    }
+
+    /** Returns whether an allocation has the devices that this alternative asks for, so that the gang does not mix models. */
+    private static boolean isOf(UsageTracker tracker, JobSpec variant, Allocation kept) {
+        Set<Integer> ordinals = kept.getClaim().getDevicesList().stream()
+                .map(DeviceShare::getOrdinal)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> models = tracker.spec(kept.getNode()).getDevicesList().stream()
+                .filter(device -> ordinals.contains(device.getOrdinal()))
+                .map(Device::getModel)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return variant.getGroupsList().stream()
+                .filter(group -> group.getName().equals(kept.getTask().getGroup()))
+                .flatMap(group -> group.getResources().getDevicesList().stream())
+                .allMatch(request -> request.getModel().isEmpty() || models.contains(request.getModel()));
+    }
+
+    /** Counts the tasks of a group that have joined, without its spares. */
+    public static int tasks(PendingGang gang, TaskGroup group) {
+        return (int) gang.joined().stream()
+                .filter(one -> one.group().equals(group.getName()) && one.index() < group.getCount())
+                .count();
+    }
+
+    /** Returns the claim with another request, of which it must get so many tasks and spares. */
+    public Claimant asking(PendingGang other, int count) {
+        return new Claimant(kind, job, other, accounts, millis, count);
+    }
+
+    /** Returns a gang with only the tasks that the request adds, for sums of what it needs. */
+    public PendingGang missing() {
+        if (gang.joined().isEmpty()) {
+            return gang;
+        }
+        List<JobSpec> variants = new ArrayList<>();
+        for (JobSpec variant : gang.variants()) {
+            JobSpec.Builder missing = JobSpec.newBuilder();
+            for (TaskGroup group : variant.getGroupsList()) {
+                int count = GroupSize.target(group) - tasks(gang, group);
+                if (count > 0) {
+                    missing.addGroupsBuilder().setCount(count).setResources(group.getResources());
+                }
+            }
+            variants.add(missing.build());
+        }
+        return gang.withVariants(variants);
+    }
+}

@@ -1,0 +1,201 @@
+package io.surestate.scheduler.cluster.claim;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Task;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.backfill.ReservedQuota;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.jobclass.ClassRules;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Says what a {@link Claimant} may use, given the advance reservations and what is kept for queued jobs. A start yields to all that the
+ * pass has reserved ahead of it. Growth yields to the jobs of at least its priority, and a restart, whose other nodes are idle
+ * meanwhile, only to those of a higher one. Valid for one plan.
+ *
+ * @param quota is what the last pass has reserved of quotas and class limits
+ * @param awaited binds only growth
+ */
+public record OpenNodes(
+        UsageTracker tracker,
+        ReservationCalendar calendar,
+        BackfillReservations reservations,
+        List<ReservedQuota> quota,
+        List<AwaitedNodes> awaited) {
+    /** Returns the nodes outside these windows and backfill reservations. */
+    public static NodeScope outside(List<Window> closed, BackfillReservations binding) {
+        return NodeScope.outside(closed).without(binding.reserved());
+    }
+
+    public OpenNodes withAwaited(List<AwaitedNodes> nodes) {
+        return new OpenNodes(tracker, calendar, reservations, quota, nodes);
+    }
+
+    /** Returns what is open once the job with this uid has started. */
+    public OpenNodes without(String uid) {
+        return keptFor(holder -> !holder.getUid().equals(uid));
+    }
+
+    /** Returns what is open to a job that passes all queued ones. */
+    public OpenNodes beforeTheQueue() {
+        return keptFor(holder -> false);
+    }
+
+    /** Returns what is open to a job that preempts. Its guarantee overrides only what is kept for other tenants. */
+    public OpenNodes forPreemptionBy(Job job) {
+        ClassRules rules = tracker.rules();
+        return keptFor(holder -> holder.getTenant().equals(job.getTenant())
+                ? rules.priority(holder) >= rules.priority(job)
+                : rules.preempts(job) && rules.priority(holder) > rules.priority(job));
+    }
+
+    private OpenNodes keptFor(Predicate<Job> holders) {
+        return new OpenNodes(
+                tracker,
+                calendar,
+                reservations.filter(one -> holders.test(one.job())),
+                quota.stream().filter(one -> holders.test(one.job())).toList(),
+                awaited.stream().filter(one -> holders.test(one.job())).toList());
+    }
+
+    /** Returns the nodes and the cluster-wide resources that it may use. */
+    public NodeScope scope(Claimant claimant) {
+        ClusterState state = tracker.state();
+        NodeScope scope = outside(closedTo(claimant), binding(claimant));
+        if (claimant.kind() == Claimant.Kind.START) {
+            return tracker.imex().narrow(state, claimant.job(), scope);
+        }
+        JobEntry entry = state.job(claimant.job().getUid()).orElseThrow();
+        scope = tracker.imex().narrowForGrowth(state, entry, scope);
+        if (claimant.kind() == Claimant.Kind.RESTART) {
+            return scope;
+        }
+        for (AwaitedNodes kept : awaited) {
+            scope = yields(claimant, kept.job()) ? scope.filter(kept.nodes().negate()) : scope;
+        }
+        return withinDomainWait(entry, scope);
+    }
+
+    /** Returns a test that passes for all nodes of its {@link #scope} that could hold one of its tasks, and for few others. */
+    public Predicate<String> usable(Claimant claimant) {
+        Predicate<String> eligible = tracker.eligibleNodes()
+                .contains(tracker.eligibleNodes().of(claimant.gang().variants()));
+        List<Window> closed = closedTo(claimant);
+        Set<String> reserved = binding(claimant).reserved().nodes();
+        return closed.isEmpty() && reserved.isEmpty()
+                ? eligible
+                : eligible.and(
+                        node -> !reserved.contains(node) && closed.stream().noneMatch(window -> window.hasNode(node)));
+    }
+
+    /** Returns an overlay of this usage with the quota that it must leave to queued jobs. */
+    public TenantUsage withReservedQuota(Claimant claimant, TenantUsage usage) {
+        TenantUsage overlay = usage.overlay();
+        quota.stream().filter(one -> yields(claimant, one.job())).forEach(one -> one.addTo(overlay));
+        return overlay;
+    }
+
+    /** Returns the shortest time limit with which a queued job would be kept off as much as this one is. */
+    public long sameFromMillis(Claimant claimant) {
+        return LongStream.concat(
+                        closedTo(claimant).stream().mapToLong(Window::start),
+                        binding(claimant).all().stream().flatMapToLong(one -> one.start().stream()))
+                .map(start -> Math.min(claimant.millis(), start - calendar.now() + 1))
+                .reduce(0, Math::max);
+    }
+
+    private List<Window> closedTo(Claimant claimant) {
+        if (calendar.windows().isEmpty()) {
+            return List.of();
+        }
+        Job job = claimant.job();
+        List<String> path = tracker.tree().path(job.getTenant());
+        return switch (claimant.kind()) {
+            case START -> calendar.closedTo(path, claimant.millis(), JobFacts.needs(JobFacts.toPlace(job)));
+            case GROWTH -> calendar.closedTo(path, claimant.millis());
+            case RESTART -> closedToRestart(tracker.state(), calendar, path, job);
+        };
+    }
+
+    /**
+     * Returns the windows that are closed to a job that restarts. One that lies ahead on the job's own nodes is not, since the job could
+     * have stayed until then.
+     */
+    public static List<Window> closedToRestart(
+            ClusterState state, ReservationCalendar calendar, List<String> path, Job job) {
+        List<String> own = Stream.concat(
+                        state.job(job.getUid()).stream()
+                                .flatMap(entry -> entry.tasks().stream())
+                                .map(Task::getNode),
+                        state.nominatedFor(job.getUid()).stream().map(Allocation::getNode))
+                .toList();
+        return calendar.closedTo(path, JobFacts.limit(job)).stream()
+                .filter(window ->
+                        window.start() <= calendar.now() || own.stream().noneMatch(window::hasNode))
+                .toList();
+    }
+
+    private BackfillReservations binding(Claimant claimant) {
+        return reservations
+                .filter(one -> yields(claimant, one.job()))
+                .binding(claimant.job(), claimant.millis(), claimant.millis(), calendar.now());
+    }
+
+    private boolean yields(Claimant claimant, Job holder) {
+        int ahead = Integer.compare(
+                tracker.rules().priority(holder), tracker.rules().priority(claimant.job()));
+        return switch (claimant.kind()) {
+            case START -> !holder.getUid().equals(claimant.job().getUid());
+            case GROWTH -> ahead >= 0;
+            case RESTART -> ahead > 0;
+        };
+    }
+
+    /** A gang that started small in order to be on few domains enters no further one until its wait is over. */
+    private NodeScope withinDomainWait(JobEntry entry, NodeScope scope) {
+        ClusterState state = tracker.state();
+        Job job = entry.job();
+        DomainWait wait =
+                DomainWait.of(state, job, calendar.now() - state.meta().getWallOffsetMillis());
+        if (!wait.isActive()) {
+            return scope;
+        }
+        PendingGang whole = new PendingGang(
+                job.getUid(), 1, 1, state.accelerators().alternatives(JobFacts.needs(job.getSpec())), List.of(), true);
+        int domainsMax = tracker.fewestDomains().limit(whole, wait.domains()).domainsMax();
+        Set<List<Domain>> own = new LinkedHashSet<>();
+        JobFacts.allocations(state, entry)
+                .forEach(held -> own.add(tracker.spec(held.getNode()).getDomainsList()));
+        return domainsMax == 0 || own.size() < domainsMax
+                ? scope
+                : scope.filter(node -> own.contains(tracker.spec(node).getDomainsList()));
+    }
+
+    /** Places a claimant on what is open to it, and adds it to the usage if it fits. */
+    public QuotaPlacer.Result place(DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
+        QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
+                .place(claimant.gang(), claimant.accounts(), withReservedQuota(claimant, usage), scope(claimant));
+        result.placement()
+                .ifPresent(gang -> usage.add(
+                        claimant.accounts(), tracker.held(gang), 1, claimant.kind() == Claimant.Kind.START ? 1 : 0));
+        return result;
+    }
+}

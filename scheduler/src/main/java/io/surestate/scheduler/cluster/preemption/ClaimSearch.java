@@ -1,0 +1,159 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.preemption.PreemptionRights.Extent;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides by which right one claimant preempts. A job within a guarantee reclaims from borrowers, and takes its own tenant's jobs only if
+ * that does not help. Growth has no right but the guarantee. Single use.
+ */
+final class ClaimSearch {
+    private final UsageTracker tracker;
+    private final OpenNodes open;
+    private final Claimant claimant;
+    private final Quantities least;
+    private final TenantUsage usage;
+    private final boolean byClass;
+    private final boolean byPriority;
+    private final List<Integer> levelsWithRoom;
+    private Map<String, Integer> shortfalls = Collections.emptyMap();
+    private int searches;
+
+    /** @param least is what the claimant takes at least */
+    ClaimSearch(OpenNodes open, Claimant claimant, Quantities least, TenantUsage usage) {
+        Job job = claimant.job();
+        this.tracker = open.tracker();
+        this.open = open.forPreemptionBy(job);
+        this.claimant = claimant;
+        this.least = least;
+        this.usage = usage;
+        boolean grows = claimant.kind() == Claimant.Kind.GROWTH;
+        boolean yields = tracker.rules().isPreemptible(job);
+        this.byClass = !grows && tracker.rules().preempts(job);
+        this.byPriority = !grows && PreemptionRights.preemptsByPriority(tracker, job);
+        this.levelsWithRoom = yields ? List.of() : usage.levelsWithRoom(job.getTenant(), least);
+    }
+
+    /** Returns whether the claimant has any right to preempt. */
+    boolean hasRights() {
+        return byClass || byPriority || !levelsWithRoom.isEmpty();
+    }
+
+    /** Returns what {@link VictimSearch#shortfalls} has found. */
+    Map<String, Integer> shortfalls() {
+        return shortfalls;
+    }
+
+    /** Counts the searches for nodes that it has run. */
+    int searches() {
+        return searches;
+    }
+
+    Optional<Preemption> find(PreemptionPlan plan) {
+        for (int level : levelsWithRoom) {
+            Optional<Preemption> reclaimed = find(plan, level, Extent.BORROWERS);
+            if (reclaimed.isPresent()) {
+                return byClass && !reclaimed.get().victims().gangs().isEmpty()
+                        ? milder(reclaimed, byAnyRight(plan, Extent.OTHER_TENANTS))
+                        : reclaimed;
+            }
+        }
+        return byClass || byPriority ? byAnyRight(plan, Extent.ALL) : Optional.empty();
+    }
+
+    private Optional<Preemption> byAnyRight(PreemptionPlan plan, Extent extent) {
+        Optional<Preemption> best = find(plan, 0, extent);
+        if (best.filter(found -> found.victims().gangs().isEmpty()).isPresent()) {
+            // It fits once other tasks have stopped, and then starts in its turn.
+            return Optional.empty();
+        }
+        List<TenantTree.Member> ancestry = tracker.rules().isPreemptible(claimant.job())
+                ? List.of()
+                : tracker.tree().ancestry(claimant.job().getTenant());
+        for (int level = 1; level <= ancestry.size(); level++) {
+            TenantTree.Member member = ancestry.get(level - 1);
+            if (!member.guaranteed().isEmpty() && (best.isEmpty() || !isBeyond(member))) {
+                best = milder(best, find(plan, level, extent));
+            }
+        }
+        return best;
+    }
+
+    private static Optional<Preemption> milder(Optional<Preemption> one, Optional<Preemption> other) {
+        return one.isEmpty()
+                        || (other.isPresent()
+                                && other.get().victims().isMilderThan(one.get().victims()))
+                ? other
+                : one;
+    }
+
+    /** Such a tenant would have to stop more than the job needs in order to have it within the guarantee. */
+    private boolean isBeyond(TenantTree.Member member) {
+        return least.resources().stream()
+                .anyMatch(resource -> usage.total(member.name()).clamped(resource)
+                        > member.guaranteed().getOrDefault(resource, Long.MAX_VALUE));
+    }
+
+    private Optional<Preemption> find(PreemptionPlan plan, int level, Extent extent) {
+        PreemptionRights rights = new PreemptionRights(
+                tracker, claimant.job(), level, extent, open.calendar().now());
+        VictimTrials trials = new VictimTrials(plan, rights, open, claimant, least);
+        List<Victim> candidates = trials.useful(plan.candidates(rights));
+        Optional<Preemption> found = Optional.empty();
+        for (Claimant size : sizes(plan, rights, trials, candidates)) {
+            if (found.isEmpty()) {
+                trials.ask(size);
+                VictimSearch search = new VictimSearch(plan, rights, trials);
+                found = search.among(candidates);
+                shortfalls = shortfalls.isEmpty() ? search.shortfalls() : shortfalls;
+            }
+        }
+        searches += trials.searches();
+        return found;
+    }
+
+    /** Returns the requests to try: all that the guarantee covers, and then the least that the claimant can use. */
+    private List<Claimant> sizes(
+            PreemptionPlan plan, PreemptionRights rights, VictimTrials trials, List<Victim> candidates) {
+        boolean starts = claimant.kind() == Claimant.Kind.START;
+        if (claimant.kind() == Claimant.Kind.RESTART
+                || (starts && claimant.gang().isRigid())) {
+            return List.of(claimant);
+        }
+        Claimant smallest = claimant.asking(claimant.gang().smallest(), 0);
+        if (starts && rights.extent() != Extent.BORROWERS) {
+            return List.of(smallest);
+        }
+        TenantUsage without = trials.usageWithout(candidates);
+        Optional<GangPlacement> most = trials.place(plan.withAll, candidates, without);
+        Optional<Claimant> covered =
+                most.flatMap(gang -> ReclaimedSize.of(claimant, gang, tasks -> rights.covered(tasks, without)));
+        Optional<Claimant> fallback = starts
+                ? Optional.of(smallest)
+                : most.flatMap(gang -> ReclaimedSize.of(
+                        claimant, gang, tasks -> Math.min(firstPart(tasks), rights.covered(tasks, without))));
+        return Stream.concat(covered.stream(), fallback.stream()).distinct().toList();
+    }
+
+    /** Counts the tasks of the first slice among these, or one task. */
+    private int firstPart(List<Placement> tasks) {
+        return claimant.job().getSpec().getGroupsList().stream()
+                .filter(group ->
+                        !tasks.isEmpty() && group.getName().equals(tasks.get(0).getGroup()))
+                .mapToInt(group -> Math.max(1, group.getTopology().getSliceTasks()))
+                .sum();
+    }
+}

@@ -1,0 +1,128 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.DomainViews;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.statemachine.state.query.DisruptionBudgets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Collects the preemptions of one plan, and shows each further claimant the cluster that the earlier ones leave. Single use. */
+final class PreemptionPlan {
+    final UsageTracker tracker;
+    final FutureViews views;
+    final TenantUsage usage;
+
+    /** Each probe builds the rows of the nodes that differ from the last one, so probes with nearly all victims have their own scheduler. */
+    final DefaultScheduler withAll;
+
+    final DefaultScheduler withSome;
+
+    private final List<RunningGang> running;
+    private final List<GangPlacement> gangs = new ArrayList<>();
+    private final List<Job> stoppedReplicas = new ArrayList<>();
+    private final Map<Object, List<Victim>> candidates = new LinkedHashMap<>();
+
+    /** Holds the tenants whose guarantees may by now cover more than {@link #running} says. */
+    private final Set<String> extended = new TreeSet<>();
+
+    private int placements;
+    private int evictions;
+
+    PreemptionPlan(
+            UsageTracker tracker,
+            List<RunningGang> running,
+            FutureViews views,
+            DefaultScheduler withAll,
+            DefaultScheduler withSome) {
+        this.tracker = tracker;
+        this.running = running;
+        this.views = views;
+        this.usage = tracker.usage().overlay();
+        this.withAll = withAll;
+        this.withSome = withSome;
+    }
+
+    List<GangPlacement> gangs() {
+        return gangs;
+    }
+
+    /** Returns whether what the plan knows of guarantees still holds for a job. */
+    boolean isCurrentFor(Job job) {
+        return extended.isEmpty()
+                || (!tracker.tree().member(job.getTenant()).tenant().getPreemptLowerPriority()
+                        && tracker.tree().path(job.getTenant()).containsAll(extended));
+    }
+
+    /** Returns what a job with these rights may take, in the {@link VictimOrders#byHarm order of their harm}. */
+    List<Victim> candidates(PreemptionRights rights) {
+        List<Victim> all = candidates.computeIfAbsent(
+                rights.key(),
+                first -> VictimOrders.byHarm(
+                        running.stream().flatMap(rights::candidates).toList(), budgets()));
+        all.removeIf(one -> !one.gang.taken.isEmpty() && one.gang.taken.contains(one));
+        return all;
+    }
+
+    /** Returns the disruption budgets of the services, less the replicas that the plan stops. */
+    DisruptionBudgets budgets() {
+        DisruptionBudgets budgets = new DisruptionBudgets(tracker.state());
+        stoppedReplicas.forEach(budgets::take);
+        return budgets;
+    }
+
+    /** Adds a claimant with its evictions as one gang, so that nothing is evicted unless it gets its resources. Returns false if there is no room. */
+    boolean add(Claimant claimant, Preemption preemption) {
+        VictimSet victims = preemption.victims();
+        GangPlacement.Builder gang = preemption.placement().toBuilder().setNominate(true);
+        List<Allocation> ended = new ArrayList<>();
+        for (RunningGang victim : victims.gangs()) {
+            boolean byPriority = victim.job.getTenant().equals(claimant.job().getTenant())
+                    || preemption.rights().takesByClass(victim);
+            List<Allocation> evicted = victims.evicted(victim);
+            ended.addAll(evicted);
+            gang.addAllEvictions(JobFacts.evictions(
+                    evicted,
+                    (byPriority ? "higher priority of " : "borrowed quota reclaimed for ")
+                            + JobFacts.nameFor(victim.job, claimant.job())));
+        }
+        if (evictions + ended.size() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX
+                || placements + gang.getPlacementsCount() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
+            return false;
+        }
+        evictions += ended.size();
+        placements += gang.getPlacementsCount();
+        gangs.add(gang.build());
+        views.commit(DomainViews.allocations(tracker.state(), preemption.placement()), ended);
+        usage.add(
+                claimant.accounts(),
+                tracker.held(preemption.placement()),
+                1,
+                claimant.kind() == Claimant.Kind.START ? 1 : 0);
+        victims.gangs().forEach(victim -> take(victims, victim));
+        return true;
+    }
+
+    private void take(VictimSet victims, RunningGang gang) {
+        int jobs = victims.kindOf(gang) == Victim.Kind.WHOLE ? -1 : 0;
+        List<Allocation> evicted = victims.evicted(gang);
+        usage.add(tracker.rules().accounts(gang.job), tracker.held(evicted), -1, jobs);
+        evicted.stream().flatMap(gang.guarantees::extendedBy).forEach(extended::add);
+        if (gang.job.hasReplicaOf() && victims.kindOf(gang) != Victim.Kind.SPARE) {
+            stoppedReplicas.add(gang.job);
+        }
+        gang.taken.addAll(victims.of(gang));
+    }
+}

@@ -1,0 +1,173 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.JobClasses;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Says what one job may take from running gangs if it starts at a given guarantee level. Immutable.
+ *
+ * <p>The job outranks each victim by level, or by priority within its tenant, where it leaves the guarantees as full as they were. The ranks
+ * of the running gangs therefore only improve, which rules out cycles. A job of a preemptible class ranks below all others, and among its
+ * kind by the priority of its classes.
+ *
+ * @param level the depth of the tenant whose guarantee must cover the job, or 0
+ * @param now a timestamp
+ */
+record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent, long now) {
+    /** Whose jobs it may take. */
+    enum Extent {
+        BORROWERS,
+
+        /** This adds the jobs of other tenants that yield to its class. */
+        OTHER_TENANTS,
+
+        /** This adds its own tenant's jobs that yield to its class or its priority. */
+        ALL
+    }
+
+    private static final int NOTHING = -1;
+    private static final int EVERYTHING = Integer.MAX_VALUE;
+
+    /** Returns whether a job may take its own tenant's jobs of lower priority. */
+    static boolean preemptsByPriority(UsageTracker tracker, Job job) {
+        return !tracker.rules().isPreemptible(job)
+                && tracker.tree().member(job.getTenant()).tenant().getPreemptLowerPriority();
+    }
+
+    /** Returns what is equal for two jobs with the same rights. */
+    Object key() {
+        return List.of(
+                job.getTenant(),
+                JobClasses.of(job.getSpec()),
+                extent == Extent.ALL ? tracker.rules().priority(job) : 0,
+                level,
+                extent);
+    }
+
+    /** Returns the highest level of the gang's parts that the job may take. */
+    private int reach(RunningGang gang) {
+        if (takesByClass(gang)) {
+            return EVERYTHING;
+        }
+        if (gang.job.getTenant().equals(job.getTenant())) {
+            return extent == Extent.ALL
+                            && preemptsByPriority(tracker, job)
+                            && gang.priority < tracker.rules().priority(job)
+                    ? EVERYTHING
+                    : NOTHING;
+        }
+        int common = tracker.tree().commonDepth(job.getTenant(), gang.job.getTenant());
+        return common < level ? common : NOTHING;
+    }
+
+    boolean takesByClass(RunningGang gang) {
+        return extent != Extent.BORROWERS
+                && (extent == Extent.ALL || !gang.job.getTenant().equals(job.getTenant()))
+                && tracker.rules().mayPreempt(job, gang.job);
+    }
+
+    /** Returns the parts of a gang that the job may take, though perhaps not all together. */
+    Stream<Victim> candidates(RunningGang gang) {
+        int reach = reach(gang);
+        if (reach == NOTHING) {
+            return Stream.empty();
+        }
+        boolean young = gang.protectedUntil > now;
+        Set<String> borrowing = borrowedTasks(gang, reach).keySet();
+        return gang.victims.stream().filter(one -> switch (one.kind()) {
+            case SPARE -> one.level <= reach || (!young && gang.level <= reach);
+            case PART -> !young && (gang.level <= reach || borrowing.contains(one.part.group()));
+            case WHOLE -> !young && gang.level <= reach;
+        });
+    }
+
+    /** Counts, by group, the tasks of the surplus parts that no guarantee protects from the job. */
+    private static Map<String, Integer> borrowedTasks(RunningGang gang, int reach) {
+        Map<String, Integer> tasks = new TreeMap<>();
+        gang.victims.stream()
+                .filter(one -> one.part.role() == GangParts.Role.SURPLUS && one.level <= reach)
+                .forEach(one -> tasks.merge(one.part.group(), one.get().size(), Integer::sum));
+        return tasks;
+    }
+
+    /**
+     * Returns whether the job may take these candidates together.
+     *
+     * @param usage is that without the victims and the job
+     */
+    boolean allows(VictimSet victims, TenantUsage usage) {
+        return victims.gangs().stream()
+                .allMatch(gang -> isBorrowed(victims, gang) && leavesGuaranteesFull(victims, gang, usage));
+    }
+
+    /** An elastic gang can lose any of its parts, but only as many as it has borrowed. */
+    private boolean isBorrowed(VictimSet victims, RunningGang gang) {
+        int reach = reach(gang);
+        if (gang.level <= reach) {
+            return true;
+        }
+        Map<String, Integer> left = borrowedTasks(gang, reach);
+        return victims.kindOf(gang) != Victim.Kind.WHOLE
+                && Stream.concat(gang.taken.stream(), victims.of(gang).stream())
+                        .filter(one -> one.kind() == Victim.Kind.PART)
+                        .allMatch(one -> left.merge(one.part.group(), -one.get().size(), Integer::sum) >= 0);
+    }
+
+    /** A job that borrows takes the place of one that a guarantee covers only if the tenant's other jobs still fill that guarantee. */
+    private boolean leavesGuaranteesFull(VictimSet victims, RunningGang gang, TenantUsage usage) {
+        if (!gang.job.getTenant().equals(job.getTenant()) || takesByClass(gang)) {
+            return true;
+        }
+        List<TenantTree.Member> ancestry = tracker.tree().ancestry(job.getTenant());
+        return victims.of(gang).stream()
+                .filter(one -> one.level > level && !one.held.amounts().isZero())
+                .allMatch(one -> {
+                    TenantTree.Member member = ancestry.get(Math.min(one.level, ancestry.size()) - 1);
+                    return one.held.amounts().resources().stream()
+                            .anyMatch(resource -> usage.total(member.name()).clamped(resource)
+                                    >= member.guaranteed().getOrDefault(resource, Long.MAX_VALUE));
+                });
+    }
+
+    /** Counts the first tasks of a gang that would have the level. */
+    int covered(List<Placement> tasks, TenantUsage before) {
+        if (level == 0) {
+            return tasks.size();
+        }
+        TenantUsage usage = before.overlay();
+        for (int count = 0; count < tasks.size(); count++) {
+            Quantities task = tracker.meter()
+                    .of(
+                            tasks.get(count).getClaim(),
+                            tracker.spec(tasks.get(count).getNode()));
+            if (Guarantees.level(usage, job.getTenant(), task) < level) {
+                return count;
+            }
+            usage.add(job.getTenant(), task);
+        }
+        return tasks.size();
+    }
+
+    /** Narrows a scope to the guaranteed device classes, if only some classes of the requested devices are guaranteed. */
+    NodeScope onGuaranteedDevices(NodeScope all, Quantities request) {
+        if (level == 0 || request.devices().signum() == 0) {
+            return all;
+        }
+        TenantTree.Member member = tracker.tree().ancestry(job.getTenant()).get(level - 1);
+        return member.guarantees(request, request)
+                ? all
+                : all.filter(node -> tracker.meter()
+                        .hasAny(tracker.spec(node), member.guaranteed().keySet()));
+    }
+}

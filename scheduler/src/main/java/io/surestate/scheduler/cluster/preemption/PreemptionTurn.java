@@ -1,0 +1,218 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.JobFailure;
+import io.surestate.scheduler.cluster.pending.LimitedRequest;
+import io.surestate.scheduler.cluster.pending.PendingJobs;
+import io.surestate.scheduler.cluster.pending.PlannedGang;
+import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.queue.JobRange;
+import io.surestate.scheduler.queue.QueueVisitor;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.FairShare;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.job.NextElements;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Offers claimants a preemption one after the other, until their plan is full. Single use. */
+final class PreemptionTurn implements QueueVisitor {
+    private static final int GANGS_MAX = 256;
+
+    /** A plan ends after this many searches times the nodes, so that the jobs that fit do not wait for it. */
+    private static final long NODE_VISITS_MAX = 500_000;
+
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final FailedClaims failed;
+    private final Supplier<PreemptionPlan> planning;
+    private final BiConsumer<String, Map<String, Integer>> blocked;
+    private final FairShare shares;
+    private final Set<String> uids = new LinkedHashSet<>();
+    private final List<PlannedGang> started = new ArrayList<>();
+    private Optional<PreemptionPlan> plan = Optional.empty();
+    private OpenNodes open;
+    private long searches;
+    private boolean full;
+
+    /**
+     * @param planning begins the plan, which costs time, once a claimant has a right to preempt
+     * @param blocked takes the uid of each job that was tried, with the replicas for which it waits
+     */
+    PreemptionTurn(
+            OpenNodes open,
+            PendingJobs pending,
+            FailedClaims failed,
+            Supplier<PreemptionPlan> planning,
+            BiConsumer<String, Map<String, Integer>> blocked) {
+        this.tracker = open.tracker();
+        this.open = open;
+        this.pending = pending;
+        this.failed = failed;
+        this.planning = planning;
+        this.blocked = blocked;
+        this.shares = tracker.fairShare(open.calendar().now());
+        failed.beginTurn(List.of(
+                open.reservations().all().stream()
+                        .map(one -> List.of(one.job().getUid(), one.reserved()))
+                        .toList(),
+                open.quota().stream().map(one -> one.job().getUid()).toList(),
+                open.awaited().stream().map(one -> one.job().getUid()).toList()));
+    }
+
+    /** Offers the queue, in its order. */
+    void offerQueue() {
+        pending.queue().offer(open.calendar().now(), shares, this::mayPreempt, this);
+    }
+
+    /** Returns whether any job of the tenant could have a right to preempt. */
+    boolean mayPreempt(String tenant) {
+        return tracker.rules().hasPreemption()
+                || tracker.tree().member(tenant).tenant().getPreemptLowerPriority()
+                || tracker.tree().ancestry(tenant).stream()
+                        .anyMatch(member -> member.guaranteed().entrySet().stream()
+                                .anyMatch(amount ->
+                                        usage().total(member.name()).clamped(amount.getKey()) < amount.getValue()));
+    }
+
+    private TenantUsage usage() {
+        return plan.map(begun -> begun.usage).orElseGet(tracker::usage);
+    }
+
+    @Override
+    public Predicate<JobRange> skipped(Object group, int priority) {
+        if (!(group instanceof LimitedRequest limited)) {
+            return JobRange.NONE;
+        }
+        if (!isBlocked(limited) || !mayPreempt(limited.key.requests())) {
+            return JobRange.ALL;
+        }
+        long from = failed.skippedFromMillis(limited, priority);
+        return range -> range.requestedMin() >= from;
+    }
+
+    /** A job that a class limit holds back may share that limit with jobs that it can preempt. */
+    private boolean isBlocked(LimitedRequest limited) {
+        RequestClass requests = limited.key.requests();
+        return requests.infeasibleAtInventory != tracker.inventoryChangeCount()
+                && (limited.violation().isPresent() || requests.lastFailure != null);
+    }
+
+    private boolean mayPreempt(RequestClass requests) {
+        return tracker.rules().hasPreemption()
+                || tracker.tree().member(requests.tenant()).tenant().getPreemptLowerPriority()
+                || !usage().levelsWithRoom(requests.tenant(), requests.request(tracker))
+                        .isEmpty();
+    }
+
+    @Override
+    public boolean take(QueuedJob job) {
+        PendingJobs.Entry entry = pending.of(job);
+        if (uids.contains(entry.job().getUid()) || !isBlocked(entry.limited())) {
+            return false;
+        }
+        Optional<GangPlacement> gang = offer(
+                entry.limited(),
+                entry.job(),
+                () -> Claimant.starting(tracker, entry),
+                entry.requests().request(tracker),
+                any -> true);
+        gang.ifPresent(placed -> {
+            started.add(new PlannedGang(job, placed));
+            shares.charge(entry.accounts(), tracker.measure(placed));
+            // The limit on the jobs of a further partition is checked once for each plan.
+            full |= entry.alternative();
+        });
+        return gang.isPresent();
+    }
+
+    /**
+     * Adds a claimant to the plan if it has victims.
+     *
+     * @param key is equal for claimants that differ only in priority and time limit
+     * @param least is what it takes at least
+     */
+    Optional<GangPlacement> offer(
+            Object key, Job job, Supplier<Claimant> request, Quantities least, Predicate<Preemption> wanted) {
+        return JobFailure.attribute(job, () -> offer(key, request.get(), least, wanted));
+    }
+
+    private Optional<GangPlacement> offer(
+            Object key, Claimant claimant, Quantities least, Predicate<Preemption> wanted) {
+        Job job = claimant.job();
+        int priority = tracker.rules().priority(job);
+        if (failed.skippedFromMillis(key, priority) <= Math.max(0, claimant.millis())) {
+            return Optional.empty();
+        }
+        ClaimSearch search = new ClaimSearch(open, claimant, least, usage());
+        if (!search.hasRights()) {
+            failed.hasNoRights(key, priority);
+            return Optional.empty();
+        }
+        PreemptionPlan begun = plan.orElseGet(planning);
+        plan = Optional.of(begun);
+        if (!begun.isCurrentFor(job)) {
+            full = true;
+            return Optional.empty();
+        }
+        Optional<Preemption> found = search.find(begun).filter(wanted);
+        searches += search.searches();
+        blocked.accept(job.getUid(), found.isPresent() ? Collections.emptyMap() : search.shortfalls());
+        if (found.isPresent() && begun.add(claimant, found.get())) {
+            return Optional.of(added(job, begun.gangs()));
+        }
+        full = found.isPresent() && !begun.gangs().isEmpty();
+        if (!full) {
+            failed.failed(
+                    key,
+                    priority,
+                    claimant.kind() == Claimant.Kind.START
+                            ? open.forPreemptionBy(job).sameFromMillis(claimant)
+                            : 0);
+        }
+        return Optional.empty();
+    }
+
+    private GangPlacement added(Job job, List<GangPlacement> gangs) {
+        GangPlacement gang = gangs.get(gangs.size() - 1);
+        ClusterState state = tracker.state();
+        uids.add(job.getUid());
+        open = open.without(job.getUid());
+        // A gang that grows or restarts ends the plan, since a later claimant could preempt it.
+        full = gangs.size() >= GANGS_MAX
+                || searches * tracker.nodes().size() > NODE_VISITS_MAX
+                || tracker.imex().endsPlan(state, gang, gangs.size())
+                || NextElements.follow(
+                        state,
+                        job,
+                        uids::contains,
+                        open.calendar().now() - state.meta().getWallOffsetMillis())
+                || job.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING;
+        return gang;
+    }
+
+    @Override
+    public boolean acceptsMore() {
+        return !full && !failed.isSpent();
+    }
+
+    /** Returns the gangs of the plan, and takes those that start out of the queue. */
+    List<GangPlacement> finish() {
+        return started.isEmpty() ? plan.map(PreemptionPlan::gangs).orElse(List.of()) : pending.dequeue(started);
+    }
+}

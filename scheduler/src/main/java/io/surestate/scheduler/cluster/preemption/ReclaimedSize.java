@@ -1,0 +1,83 @@
+package io.surestate.scheduler.cluster.preemption;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/** Finds how much of an elastic gang, or of its growth, a guarantee covers. A gang reclaims that at once, since each growth restarts it. Pure. */
+final class ReclaimedSize {
+    private ReclaimedSize() {}
+
+    /**
+     * Returns the request for the parts of a placement that the guarantee covers, or empty if that is less than the claimant can use.
+     * Spares are reclaimed only by a gang that can add no task.
+     *
+     * @param most is what the claimant gets once all candidates have ended
+     * @param covered counts the first of some tasks that the guarantee covers
+     */
+    static Optional<Claimant> of(Claimant claimant, GangPlacement most, ToIntFunction<List<Placement>> covered) {
+        boolean starts = claimant.kind() == Claimant.Kind.START;
+        Map<String, TaskGroup> groups = new LinkedHashMap<>();
+        claimant.job().getSpec().getGroupsList().forEach(group -> groups.put(group.getName(), group));
+        Map<List<Object>, List<Placement>> parts = new LinkedHashMap<>();
+        List<Placement> minimum = new ArrayList<>();
+        List<Placement> spares = new ArrayList<>();
+        for (Placement task : most.getPlacementsList()) {
+            TaskGroup group = Objects.requireNonNull(groups.get(task.getGroup()));
+            if (GroupSize.isSpare(group, task.getIndex())) {
+                spares.add(task);
+            } else if (starts && task.getIndex() < GroupSize.min(group)) {
+                minimum.add(task);
+            } else {
+                int slice = task.getIndex() / Math.max(1, group.getTopology().getSliceTasks());
+                parts.computeIfAbsent(List.of(group.getName(), slice), first -> new ArrayList<>())
+                        .add(task);
+            }
+        }
+        List<Placement> tasks = new ArrayList<>(minimum);
+        int room = covered.applyAsInt(
+                Stream.concat(minimum.stream(), parts.values().stream().flatMap(List::stream))
+                        .toList());
+        for (List<Placement> part : parts.values()) {
+            if (tasks.size() + part.size() > room) {
+                break;
+            }
+            tasks.addAll(part);
+        }
+        if (!tasks.isEmpty()) {
+            return Optional.of(claimant.asking(resized(claimant.gang(), tasks, false), tasks.size()));
+        }
+        int count = covered.applyAsInt(spares);
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(claimant.asking(resized(claimant.gang(), tasks, true), count));
+    }
+
+    private static PendingGang resized(PendingGang gang, List<Placement> added, boolean withSpares) {
+        List<JobSpec> variants = new ArrayList<>();
+        for (JobSpec variant : gang.variants()) {
+            JobSpec.Builder resized = variant.toBuilder();
+            for (TaskGroup.Builder group : resized.getGroupsBuilderList()) {
+                int count = Claimant.tasks(gang, group.build())
+                        + (int) added.stream()
+                                .filter(task -> task.getGroup().equals(group.getName()))
+                                .count();
+                group.setMinCount(count).setTargetCount(count).setSpares(withSpares ? group.getSpares() : 0);
+            }
+            variants.add(resized.build());
+        }
+        return gang.withVariants(variants);
+    }
+}
