@@ -71,7 +71,7 @@ final class NominatedJobs {
         TenantUsage others = tracker.usage().overlay();
         others.add(any.accounts(), held, -1, 0);
         int level = others.guaranteeLevel(job.getTenant(), held.amounts());
-        Optional<GangPlacement> placed = (level > 0 ? open.forPreemptionBy(job) : open)
+        Optional<GangPlacement> placed = open.forPreemptionBy(job, level)
                 .place(
                         parts.scheduler(),
                         any.asking(any.gang().withDomainsMax(nominated.size() > 1 ? domains : 0), 0),

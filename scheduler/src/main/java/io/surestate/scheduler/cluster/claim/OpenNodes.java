@@ -59,15 +59,20 @@ public record OpenNodes(
         return keptFor(holder -> false);
     }
 
-    /** Returns what is open to a job that preempts. Its guarantee overrides only what is kept for other tenants. */
-    public OpenNodes forPreemptionBy(Job job) {
+    /**
+     * Returns what is open to a job that preempts, which passes the queued jobs of a lower priority, and those of other tenants that
+     * have an equal one.
+     *
+     * @param level the depth of the tenant whose guarantee covers the job, or 0. It overrides what is kept for jobs outside that tenant
+     */
+    public OpenNodes forPreemptionBy(Job job, int level) {
         ClassRules rules = tracker.rules();
         return keptFor(holder -> holder.getTenant().equals(job.getTenant())
                 ? rules.priority(holder) >= rules.priority(job)
-                : rules.preempts(job) && rules.priority(holder) > rules.priority(job));
+                : rules.priority(holder) > rules.priority(job) && level <= tracker.tree().commonDepth(job.getTenant(), holder.getTenant()));
     }
 
-    private OpenNodes keptFor(Predicate<Job> holders) {
+private OpenNodes keptFor(Predicate<Job> holders) {
         return new OpenNodes(
                 tracker,
                 calendar,

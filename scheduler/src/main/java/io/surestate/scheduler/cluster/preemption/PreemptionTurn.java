@@ -182,7 +182,7 @@ final class PreemptionTurn implements QueueVisitor {
                     key,
                     priority,
                     claimant.kind() == Claimant.Kind.START
-                            ? open.forPreemptionBy(job).sameFromMillis(claimant)
+                            ? open.forPreemptionBy(job, 0).sameFromMillis(claimant)
                             : 0);
         }
         return Optional.empty();
