@@ -16,7 +16,9 @@ final class Driver {
     /** Each event is followed by this much time, in which the queue comes to rest. */
     static final long PAUSE_MILLIS = 2_000;
 
-    private static final long REST_MILLIS = 500;
+    /** The queue of the servers examines its blocked jobs again this long after a plan. None of its other delays is longer. */
+    private static final long RECHECK_MILLIS = 1_000;
+
     private static final int ROUNDS_MAX = 500;
 
     final List<Host> hosts;
@@ -29,6 +31,8 @@ final class Driver {
 
     private ClusterQueue queue;
     private VirtualScheduler scheduler;
+    /** The queue of estimates has no timer for the recheck after a plan, so the driver keeps it. */
+    private long recheckAt = Long.MAX_VALUE;
 
     /**
      * Says how a cluster is run.
@@ -107,7 +111,7 @@ final class Driver {
         long until = now() + millis;
         settle();
         while (now() < until) {
-            cluster.advance(Math.min(until, Math.min(queue.nextPlanMillis(), controllers.nextMillis())));
+            cluster.advance(Math.min(until, Math.min(nextPlanMillis(), controllers.nextMillis())));
             settle();
         }
     }
@@ -115,9 +119,13 @@ final class Driver {
     /** Lets the queue come to rest. */
     void pause() {
         pass(PAUSE_MILLIS);
-        if (queue.nextPlanMillis() > now() + REST_MILLIS) {
+        if (nextPlanMillis() > now() + RECHECK_MILLIS) {
             observer.atRest(this);
         }
+    }
+
+    private long nextPlanMillis() {
+        return Math.min(recheckAt, queue.nextPlanMillis());
     }
 
     private void settle() {
@@ -128,6 +136,10 @@ final class Driver {
             }
             controllers.run();
             scheduler.sync();
+            if (recheckAt <= now()) {
+                recheckAt = Long.MAX_VALUE;
+                queue.resume(queue.snapshot(none -> false, 0));
+            }
             if (queue.nextPlanMillis() <= now()) {
                 plan();
             } else {
@@ -147,6 +159,9 @@ final class Driver {
             cluster.commit(plan);
             scheduler.sync();
             queue.planned(plan, Map.of());
+            if (!mode.learns && queue.size() > 0) {
+                recheckAt = Math.min(recheckAt, now() + RECHECK_MILLIS);
+            }
         });
     }
 }

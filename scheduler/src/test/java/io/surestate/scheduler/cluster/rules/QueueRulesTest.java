@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the seven rules of the queue on small random clusters, against exhaustive search. {@code -Drules.seeds=100000} makes a long
- * run, and {@code -Drules.first=17 -Drules.seeds=1} repeats one cluster.
+ * run, and {@code -Drules.first=17 -Drules.seeds=1} repeats one cluster. {@code -Drules.learning=100} gives all of them the queue that learns, see {@link Driver.Mode}.
  */
 class QueueRulesTest {
     private static final int SEEDS_DEFAULT = 200;

@@ -23,7 +23,8 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
 
     private Branch branch(VirtualCluster cluster) {
         Narrator narrator = new Narrator();
-        return new Branch(new Driver(base.hosts, cluster, new Driver.Mode(false, false), narrator), narrator);
+        return new Branch(
+                new Driver(base.hosts, cluster, new Driver.Mode(false, base.mode.learns()), narrator), narrator);
     }
 
     /** Queues the work behind some rivals, and then ends what ran before, so that they all compete for the nodes at once. */

@@ -8,6 +8,8 @@ import java.util.stream.IntStream;
 
 /** Generates the nodes and parts of a cluster. */
 record ScenarioGenerator(Dice dice) {
+    private static final int LEARNING_PERCENT = Integer.getInteger("rules.learning", 4);
+
     Scenario generate() {
         boolean split = dice.percent(30);
         boolean byModel = split && dice.percent(35);
@@ -32,7 +34,7 @@ record ScenarioGenerator(Dice dice) {
         while (events.size() < count) {
             events.add(dice.of(generators).next());
         }
-        Driver.Mode mode = new Driver.Mode(dice.percent(30), dice.percent(4));
+        Driver.Mode mode = new Driver.Mode(dice.percent(30), dice.percent(LEARNING_PERCENT));
         return new Scenario(hosts, parts, settings(), mode, events, generators.get(0).jobs);
     }
 
