@@ -151,7 +151,7 @@ public final class ClusterQueue {
         return List.of(
                 Phase.starting("replacement", replacements::place),
                 Phase.starting("successor", successors::nominate).onlyIf(Phase.Input::followsStart),
-                Phase.starting("preemption", preemptions::preempt).onlyIf(preemptions::isOverdue),
+                Phase.starting("preemption", preemptions::preemptEarly).onlyIf(preemptions::isOverdue),
                 Phase.starting("start", starts::start),
                 Phase.atRest("successor", successors::nominate),
                 Phase.atRest("start", new NominatedJobs(parts, backoff)::start),
@@ -350,7 +350,7 @@ public final class ClusterQueue {
         ReservationCalendar calendar = advanceCalendar();
         preemptions.advance(timestamp());
         if (starts.hasNews() || growth.wakeAt() <= timestamp()) {
-            preemptions.reconsider();
+            preemptions.reconsider(now);
         }
         long offers = offers();
         long searches = parts.scheduler().searches();

@@ -41,7 +41,12 @@ final class Preemptions {
             return wanted ? nextAt : Long.MAX_VALUE;
         }
 
-        List<GangPlacement> taken(Preemptor.Turn turn, long now) {
+        void want(long now) {
+ nextAt = wanted ? nextAt : Math.max(nextAt, now);
+ wanted = true;
+ }
+
+ List<GangPlacement> taken(Preemptor.Turn turn, long now) {
             growth.delays().preempting(tracker.state(), turn.gangs(), now);
             wanted = !turn.gangs().isEmpty() || turn.unfinished();
             nextAt = now + (turn.gangs().isEmpty() ? INTERVAL_MILLIS : 0);
@@ -73,15 +78,17 @@ final class Preemptions {
     }
 
     /** Notes a change after which a preemption may be possible. */
-    void reconsider() {
+    void reconsider(long now) {
         boolean hasTenants = !tracker.tree().created().isEmpty();
-        forStarts.wanted |= hasTenants
-                || tracker.rules().hasPreemption()
-                || !tracker.state().policy().reservations().isEmpty();
-        forGrowth.wanted |= hasTenants && !tracker.state().growing().isEmpty();
+        if (hasTenants || tracker.rules().hasPreemption() || !tracker.state().policy().reservations().isEmpty()) {
+            forStarts.want(now);
+        }
+        if (hasTenants && !tracker.state().growing().isEmpty()) {
+            forGrowth.want(now);
+        }
     }
 
-    /** Returns when the next turn is, or {@link Long#MAX_VALUE} if none is wanted. */
+/** Returns when the next turn is, or {@link Long#MAX_VALUE} if none is wanted. */
     long dueMillis() {
         long until = preemptor.protectedUntil();
         return Math.min(
@@ -98,7 +105,14 @@ final class Preemptions {
         return input.followsStart() && forStarts.dueMillis() <= input.clusterMillis() - INTERVAL_MILLIS;
     }
 
-    List<GangPlacement> preempt(Phase.Input input) {
+    /** Takes a turn before the pass. Another one follows, since only the pass shows which new jobs are blocked. */
+ List<GangPlacement> preemptEarly(Phase.Input input) {
+   List<GangPlacement> gangs = preempt(input);
+   forStarts.wanted = true;
+   return gangs;
+ }
+
+ List<GangPlacement> preempt(Phase.Input input) {
         List<GangPlacement> cleared = preemptor.clearReservedNodes(input.calendar());
         return forStarts.taken(
                 cleared.isEmpty()

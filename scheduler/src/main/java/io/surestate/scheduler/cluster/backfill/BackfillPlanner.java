@@ -54,7 +54,7 @@ public final class BackfillPlanner {
     private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
     private long usableShownAtInventory = -1;
     private long stayingAtRelease = -1;
-    private TenantUsage ofServices = new TenantUsage(new TenantTree(List.of()));
+    private TenantUsage staying = new TenantUsage(new TenantTree(List.of()));
 
     /** Allocations that end by a timestamp. */
     static final class End implements Supplier<List<Allocation>> {
@@ -289,29 +289,33 @@ public final class BackfillPlanner {
 
     /** Returns whether the tenant's quota suffices once all allocations that will ever end have ended. */
     boolean quotaWillSuffice(String tenant, Quantities request) {
-        TenantUsage staying = new TenantUsage(tracker.tree());
-        tracker.allocations()
-                .filter(allocation -> !PlacementViews.ends(tracker.state(), allocation))
-                .forEach(allocation -> staying.add(allocation.getTenant(), tracker.measure(allocation)));
-        return staying.violation(tenant, request).isEmpty();
+        return staying().violation(tenant, request).isEmpty();
     }
 
-    /** Returns whether the limits of the job's classes suffice once all allocations that will ever end have ended. */
+    /** Returns the same for the quota and the limits of the job's classes. */
     boolean limitsWillSuffice(QuotaAccounts accounts, Quantities request) {
+        return staying().violation(accounts, request).isEmpty();
+    }
+
+    private TenantUsage staying() {
         if (stayingAtRelease != tracker.releaseCount()) {
             stayingAtRelease = tracker.releaseCount();
-            ofServices = new TenantUsage(tracker.tree());
+            staying = new TenantUsage(tracker.tree());
             ClusterState state = tracker.state();
             tracker.allocations()
-                    .filter(allocation -> allocation.hasTask() && !PlacementViews.ends(state, allocation))
-                    .forEach(allocation -> state.job(allocation.getTask().getJobUid())
-                            .ifPresent(service -> ofServices.add(
-                                    tracker.rules().accounts(service.job()), tracker.held(List.of(allocation)), 1, 0)));
+                    .filter(allocation -> !PlacementViews.ends(state, allocation))
+                    .forEach(allocation -> staying.add(
+                            state.job(allocation.getTask().getJobUid())
+                                    .map(service -> tracker.rules().accounts(service.job()))
+                                    .orElse(QuotaAccounts.of(allocation.getTenant())),
+                            tracker.held(List.of(allocation)),
+                            1,
+                            0));
         }
-        return ofServices.classViolation(accounts, request).isEmpty();
+        return staying;
     }
 
-    public static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
+public static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
         scheduler.show(view);
         return scheduler.probe(gang, scope);
     }

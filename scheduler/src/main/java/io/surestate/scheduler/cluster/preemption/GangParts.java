@@ -72,7 +72,7 @@ final class GangParts {
                             List.of(spare))));
         }
         parts.add(new Part(Role.CORE, "", -1, core));
-        Collections.reverse(parts);
+        
         parts.sort(Comparator.comparing(Part::role));
     }
 
@@ -84,7 +84,7 @@ final class GangParts {
                         .allMatch(node -> AgentFeatures.takesCheckpointRequests(node.node()));
     }
 
-    /** Adds the group's slices in the {@link ShrinkOrder}, except for the first task's, which it returns. */
+    /** Adds the group's slices against the {@link ShrinkOrder}, except for the first task's, which it returns. */
     private List<Allocation> divide(ClusterState state, TaskGroup group, List<Allocation> tasks) {
         int size = Math.max(1, group.getTopology().getSliceTasks());
         Map<Integer, List<Allocation>> slices = new TreeMap<>();
@@ -97,11 +97,12 @@ final class GangParts {
         int margin = tasks.size() - GroupSize.min(group);
         margins.put(group.getName(), margin);
         int first = nodes.firstKey() / size;
+ int at = parts.size();
         for (int number : ShrinkOrder.of(state, group, nodes)) {
             List<Allocation> slice = slices.getOrDefault(number, List.of());
             margin -= slice.size();
             if (number != first) {
-                parts.add(new Part(margin >= 0 ? Role.SURPLUS : Role.MINIMUM, group.getName(), number, slice));
+                parts.add(at, new Part(margin >= 0 ? Role.SURPLUS : Role.MINIMUM, group.getName(), number, slice));
             }
         }
         return slices.getOrDefault(first, List.of());

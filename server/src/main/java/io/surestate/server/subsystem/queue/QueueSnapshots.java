@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.queue;
 import io.surestate.api.JobGates;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.estimate.QueueForecast;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
@@ -11,7 +12,6 @@ import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -83,8 +83,7 @@ final class QueueSnapshots {
                 state,
                 context.clock().millis(),
                 last.history(),
-                last.past(),
-                Optional.empty(),
+                last.past(), BackfillReservations.NONE,
                 scheduling.preallocated(),
                 List.of(),
                 List.of(),
