@@ -107,6 +107,12 @@ public final class ClusterQueue {
         return queue;
     }
 
+    /** Returns the queue of the servers, except that it packs by best fit, which costs a small cluster far less time. */
+    public static ClusterQueue packingByBestFit() {
+        return new ClusterQueue(
+                new QueueOptions(QueueOrder.AREA_LEARNED, Backfill.EASY, true, DefaultScheduler::probing, () -> 0));
+    }
+
     /** Returns a queue that has another policy than that of the servers. */
     public static ClusterQueue replaying(RandomGenerator random, QueueOrder order, Backfill backfill) {
         return new ClusterQueue(QueueOptions.learning(random, order, backfill, () -> 0));

@@ -134,6 +134,14 @@ public final class BackfillPlanner {
         return requests.fitsUsable;
     }
 
+    /** Returns whether the job would fit if the nodes in service outside these windows were empty. */
+    public boolean probeOutside(PendingJobs.Entry job, List<Window> closed) {
+        return probeUsableHardware(job)
+                && (closed.isEmpty()
+                        || !usable.probe(job.gangOnAnyDomains(tracker).smallest(), NodeScope.outside(closed))
+                                .isEmpty());
+    }
+
     /**
      * Excludes the job's suspect nodes, unless it would not fit on the other nodes even after their jobs have ended.
      */
@@ -315,7 +323,7 @@ public final class BackfillPlanner {
         return staying;
     }
 
-public static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
+    public static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
         scheduler.show(view);
         return scheduler.probe(gang, scope);
     }

@@ -30,13 +30,13 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
         ReservationCalendar calendar = open.calendar();
         long reserveAfter = tracker.state().meta().getSettings().getKeepRoomAfterMillis();
         Map<Place, AwaitedNodes> byPlace = new LinkedHashMap<>();
+        Map<List<Object>, Boolean> fits = new LinkedHashMap<>();
         for (PendingJobs.Entry entry : pending.entries()) {
             Job job = entry.job();
             long until = JobFacts.queuedSince(job) + reserveAfter;
             if (until <= calendar.now()
                     || !lacksResources(entry)
-                    || open.reservations().has(job.getUid())
-                    || !planner.probeUsableHardware(entry)) {
+                    || open.reservations().has(job.getUid())) {
                 continue;
             }
             Place place = new Place(
@@ -47,7 +47,11 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
                             JobFacts.shortestLimit(job),
                             entry.requests().key.needs()));
             AwaitedNodes known = byPlace.get(place);
-            if (known == null || tracker.rules().priority(job) > tracker.rules().priority(known.job())) {
+            if ((known == null
+                            || tracker.rules().priority(job) > tracker.rules().priority(known.job()))
+                    && fits.computeIfAbsent(
+                            List.of(entry.requests(), place.closed()),
+                            first -> planner.probeOutside(entry, place.closed()))) {
                 Predicate<String> nodes = tracker.eligibleNodes()
                         .contains(place.nodes())
                         .and(node -> place.closed().stream().noneMatch(window -> window.hasNode(node)));

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
  */
 final class VictimSearch {
     private static final int BRANCHES_MAX = 128;
+
+    /** So many sets of lower priority are tried in place of one gang, since the first ones may not be allowed. */
+    private static final int REPLACEMENTS_MAX = 8;
 
     /** A branch costs time in proportion to the nodes. */
     private static final int NODE_VISITS_MAX = 4_096;
@@ -56,16 +60,12 @@ final class VictimSearch {
         }
         if (trials.fits(List.of()).isPresent()) {
             best = Optional.of(new VictimSet(List.of()));
-        } else if (keepClose(all)) {
-            for (Victim.Kind kind : Victim.Kind.values()) {
-                if (best.isEmpty() && (kind == Victim.Kind.WHOLE || all.stream().anyMatch(one -> one.kind() == kind))) {
-                    worst = kind;
-                    candidates = kind == Victim.Kind.WHOLE
-                            ? all
-                            : all.stream()
-                                    .filter(one -> one.kind().compareTo(kind) <= 0)
-                                    .toList();
-                    search();
+        } else {
+            Claimant claimant = trials.claimant();
+            for (int domains : domainLimits(all)) {
+                if (best.isEmpty()) {
+                    trials.ask(claimant.asking(claimant.gang().withDomainsMax(domains), claimant.places()));
+                    Stream.of(Victim.Kind.values()).forEach(kind -> search(all, kind));
                 }
             }
         }
@@ -73,21 +73,38 @@ final class VictimSearch {
                 new Preemption(rights, victims, trials.fits(victims.all()).orElseThrow()));
     }
 
-    /** Limits a gang that starts to the domains that it gets with all candidates gone. Returns false if it does not fit even then. */
-    private boolean keepClose(List<Victim> all) {
+    /**
+     * Returns the limits on its domains to try. A gang that starts gets as few as it would with all candidates gone, and more only if it
+     * may not take enough of those together. There are none if it does not fit at all.
+     */
+    private List<Integer> domainLimits(List<Victim> all) {
         Claimant claimant = trials.claimant();
+        int accepted = claimant.gang().domainsMax();
         if (claimant.kind() != Claimant.Kind.START
                 || GroupSize.places(claimant.job().getSpec()) == 1) {
-            return true;
+            return List.of(accepted);
         }
         if (trials.fitsWithoutAll(all).isEmpty()) {
-            return false;
+            return List.of();
         }
-        int domains = plan.withAll.lastDomains();
-        if (domains > 0) {
-            trials.ask(claimant.asking(claimant.gang().withDomainsMax(domains), claimant.places()));
+        int fewest = plan.withAll.lastDomains();
+        return Stream.of(fewest, fewest + 1, accepted)
+                .filter(domains -> domains == accepted || (fewest > 0 && (accepted == 0 || domains < accepted)))
+                .distinct()
+                .toList();
+    }
+
+    /** Searches among the candidates of at most this kind, unless milder ones have sufficed. */
+    private void search(List<Victim> all, Victim.Kind kind) {
+        if (best.isEmpty() && all.stream().anyMatch(one -> one.kind() == kind)) {
+            worst = kind;
+            candidates = kind == Victim.Kind.WHOLE
+                    ? all
+                    : all.stream()
+                            .filter(one -> one.kind().compareTo(kind) <= 0)
+                            .toList();
+            search();
         }
-        return true;
     }
 
     private void search() {
@@ -207,10 +224,16 @@ final class VictimSearch {
                         && one.gang.job.getTenant().equals(gang.job.getTenant())
                         && !chosen.contains(one))
                 .sorted(Comparator.comparingInt(one -> one.gang.priority))
-                .toList();
-        return minimal.among(others, lower)
-                .flatMap(added -> minimal.among(List.of(), MinimalVictims.joined(added, others)))
-                .map(minimal::completed)
-                .filter(this::isAllowed);
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (int tried = 0; tried < REPLACEMENTS_MAX; tried++) {
+            List<Victim> added = minimal.among(others, lower).orElse(List.of());
+            Optional<VictimSet> found = minimal.among(List.of(), MinimalVictims.joined(added, others))
+                    .map(minimal::completed);
+            if (added.isEmpty() || found.filter(this::isAllowed).isPresent()) {
+                return found.filter(this::isAllowed);
+            }
+            lower.remove(added.get(added.size() - 1));
+        }
+        return Optional.empty();
     }
 }

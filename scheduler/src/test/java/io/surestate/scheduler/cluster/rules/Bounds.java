@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Quota;
+import java.util.stream.IntStream;
 
 /** A guarantee, a maximum or the limit of a class. A resource that it does not name has a negative amount. */
 record Bounds(Amounts amounts) {
@@ -28,6 +29,14 @@ record Bounds(Amounts amounts) {
             }
         }
         return true;
+    }
+
+    /** Returns whether what is used reaches the bound of one of a job's resources. */
+    boolean areReached(Amounts used, Amounts job) {
+        return IntStream.range(0, Amounts.RESOURCES)
+                .anyMatch(resource -> amounts.get(resource) >= 0
+                        && job.get(resource) > 0
+                        && used.get(resource) >= amounts.get(resource));
     }
 
     /** Returns whether a guarantee names all devices of a job, or the cores of one that has none. */

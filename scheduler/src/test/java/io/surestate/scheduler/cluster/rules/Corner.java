@@ -6,6 +6,9 @@ enum Corner {
     BORROWER_DOES_NOT_RUN_YET,
     /** The groups of a job are placed one after another, so one can take the only room of another. See {@link Trial#hasDeadEnd}. */
     GROUPS_NEED_EXACT_COMBINATION,
-    /** The packing policy learns from all jobs, so another part can change which of its own nodes a job gets. */
+    /** A slice that has lost tasks has the first claim on its gang's quota, so no further slice joins on that. */
+    BROKEN_SLICE_KEEPS_QUOTA,
+
+    /** Packing learns from all jobs and looks at whole racks, so another part can change which of its own nodes a job gets. */
     PACKING_LEARNS_FROM_ALL_PARTS
 }

@@ -31,15 +31,12 @@ final class Driver {
 
     private ClusterQueue queue;
     private VirtualScheduler scheduler;
-    /** The queue of estimates has no timer for the recheck after a plan, so the driver keeps it. */
-    private long recheckAt = Long.MAX_VALUE;
 
     /**
      * Says how a cluster is run.
      *
      * @param slowStops lets the queue go on planning while tasks are still stopping
-     * @param learns selects the queue of the servers, which learns run times and how to pack. That takes most of a small cluster's
-     *     time. Otherwise it is the same queue as estimates use it, which packs by best fit
+     * @param learns selects the packing policy of the servers, which takes most of a small cluster's time. Otherwise the queue packs by best fit
      */
     record Mode(boolean slowStops, boolean learns) {}
 
@@ -54,12 +51,7 @@ final class Driver {
     }
 
     private ClusterQueue newQueue() {
-        ClusterQueue learning = new ClusterQueue(new SplittableRandom(1));
-        if (mode.learns) {
-            return learning;
-        }
-        learning.follow(state(), now());
-        return ClusterQueue.continuing(learning.snapshot(none -> false, 0));
+        return mode.learns ? new ClusterQueue(new SplittableRandom(1)) : ClusterQueue.packingByBestFit();
     }
 
     private VirtualScheduler connect() {
@@ -111,7 +103,7 @@ final class Driver {
         long until = now() + millis;
         settle();
         while (now() < until) {
-            cluster.advance(Math.min(until, Math.min(nextPlanMillis(), controllers.nextMillis())));
+            cluster.advance(Math.min(until, Math.min(queue.nextPlanMillis(), controllers.nextMillis())));
             settle();
         }
     }
@@ -119,13 +111,9 @@ final class Driver {
     /** Lets the queue come to rest. */
     void pause() {
         pass(PAUSE_MILLIS);
-        if (nextPlanMillis() > now() + RECHECK_MILLIS) {
+        if (queue.nextPlanMillis() > now() + RECHECK_MILLIS) {
             observer.atRest(this);
         }
-    }
-
-    private long nextPlanMillis() {
-        return Math.min(recheckAt, queue.nextPlanMillis());
     }
 
     private void settle() {
@@ -136,10 +124,7 @@ final class Driver {
             }
             controllers.run();
             scheduler.sync();
-            if (recheckAt <= now()) {
-                recheckAt = Long.MAX_VALUE;
-                queue.resume(queue.snapshot(none -> false, 0));
-            }
+
             if (queue.nextPlanMillis() <= now()) {
                 plan();
             } else {
@@ -159,9 +144,6 @@ final class Driver {
             cluster.commit(plan);
             scheduler.sync();
             queue.planned(plan, Map.of());
-            if (!mode.learns && queue.size() > 0) {
-                recheckAt = Math.min(recheckAt, now() + RECHECK_MILLIS);
-            }
         });
     }
 }

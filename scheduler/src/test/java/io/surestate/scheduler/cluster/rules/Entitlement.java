@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.Task;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,14 +46,25 @@ final class Entitlement {
         }
     }
 
-    /** Returns the nodes in service that no window closes. A gang that restarts may stay on its own until a window begins. */
+    /** Returns the nodes in service that no window closes. A gang that restarts may use a window on its own nodes until that begins. */
     static int outsideWindows(Model model, Taker taker) {
         Gang gang = taker.gang();
         int closed = model.policy.closedNodes(gang, model.now, taker.millis(model.now));
-        if (taker.kind() == Taker.Kind.REPLACEMENT || taker.kind() == Taker.Kind.MOVE) {
-            closed = (closed & ~Held.nodes(gang.held())) | model.policy.closedNodes(gang, model.now, 1);
+        if (taker.kind() == Taker.Kind.REPLACEMENT
+                || (taker.kind() == Taker.Kind.MOVE && taker.givenUp().containsAll(gang.tasks()))) {
+            closed = model.policy.closedNodes(gang, model.now, taker.millis(model.now), ownNodes(gang))
+                    | model.policy.closedNodes(gang, model.now, 1);
         }
         return model.inService & ~closed;
+    }
+
+    /** Returns the nodes that a gang holds, and those on which its tasks last ran. */
+    private static int ownNodes(Gang gang) {
+        return Held.nodes(gang.held())
+                | Host.mask(gang.entry().tasks().stream()
+                        .map(Task::getNode)
+                        .filter(node -> !node.isEmpty())
+                        .toList());
     }
 
     /** Returns the nodes that the taker may use if it stays within a guarantee of this level. */

@@ -1,11 +1,13 @@
 package io.surestate.scheduler.cluster.rules;
 
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +15,7 @@ import java.util.stream.Stream;
 /** Counts how often each check was exercised and violated, over any number of clusters. */
 final class Findings {
     private static final int SEEDS_LISTED = 8;
+    private static final int EXAMPLES = 3;
     private static final double[] RATIOS = {1, 1.1, 1.25, 1.5, 2, 4, Double.POSITIVE_INFINITY};
 
     private final Map<Check, Tally> tallies = new EnumMap<>(Check.class);
@@ -23,7 +26,8 @@ final class Findings {
     private static final class Tally {
         final Set<Long> seeds = new LinkedHashSet<>();
         long exercised;
-        String shortest = "";
+        final TreeSet<String> shortest =
+                new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
     }
 
     void begin(long nextSeed) {
@@ -36,8 +40,10 @@ final class Findings {
         tally.exercised++;
         if (!holds && tally.seeds.add(seed)) {
             String text = "seed " + seed + " violates rule " + check.rule + ", " + check + ": " + description.get();
-            tally.shortest =
-                    tally.shortest.isEmpty() || text.length() < tally.shortest.length() ? text : tally.shortest;
+            tally.shortest.add(text);
+            if (tally.shortest.size() > EXAMPLES) {
+                tally.shortest.pollLast();
+            }
         }
     }
 
@@ -83,9 +89,11 @@ final class Findings {
                 .toList();
     }
 
-    /** Returns the shortest violation of each check. */
+    /** Returns the shortest violations of each check. */
     String examples() {
-        return violated().stream().map(check -> tally(check).shortest).collect(Collectors.joining("\n\n"));
+        return violated().stream()
+                .flatMap(check -> tally(check).shortest.stream())
+                .collect(Collectors.joining("\n\n"));
     }
 
     String summary() {

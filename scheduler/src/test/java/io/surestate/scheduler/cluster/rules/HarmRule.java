@@ -56,8 +56,7 @@ record HarmRule(Findings findings, Model model, Step step) {
         report(Check.NO_VICTIM_IS_SUPERFLUOUS, sets, fewer);
         if (fewer.isEmpty()
                 && victims.stream()
-                        .anyMatch(one -> one.kind() == Victim.Kind.WHOLE
-                                && !sets.lowerThan(one, victims).isEmpty())) {
+                        .anyMatch(one -> !sets.lowerThan(one, victims).isEmpty())) {
             report(Check.LOWER_PRIORITY_GOES_FIRST, sets, sets.withLowerPriority(victims));
         }
         Optional<List<Victim>> best = sets.cheapest();

@@ -34,7 +34,9 @@ record IdleRule(Findings findings) {
         findings.check(
                 check,
                 model,
-                fit.isEmpty() || findings.excuses(Corner.GROUPS_NEED_EXACT_COMBINATION, trial.hasDeadEnd(List.of(), 0)),
+                fit.isEmpty()
+                        || findings.excuses(Corner.BROKEN_SLICE_KEEPS_QUOTA, trial.lacksQuotaBesideBrokenSlices())
+                        || findings.excuses(Corner.GROUPS_NEED_EXACT_COMBINATION, trial.hasDeadEnd(List.of(), 0)),
                 () -> taker + " fits on "
                         + fit.orElseThrow().stream().map(Host::name).toList());
         return fit.isEmpty();

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ final class IndependenceRule {
         if (diverged
                 && findings.excuses(
                         Corner.PACKING_LEARNS_FROM_ALL_PARTS,
-                        otherNodes && scenario.mode().learns())) {
+                        otherNodes && (scenario.mode().learns() || partsShareRack()))) {
             return;
         }
         findings.check(
@@ -53,6 +54,15 @@ final class IndependenceRule {
                     holders(both).equals(holders(alone)),
                     () -> describe("nodes are reserved for " + holders(both) + " against " + holders(alone), both));
         }
+    }
+
+    private boolean partsShareRack() {
+        return !Collections.disjoint(
+                racks(scenario.parts().get(0)), racks(scenario.parts().get(1)));
+    }
+
+    private static List<Integer> racks(Part part) {
+        return part.hosts().stream().map(Host::rack).toList();
     }
 
     private String describe(String difference, Driver both) {

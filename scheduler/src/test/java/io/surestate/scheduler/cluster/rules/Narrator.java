@@ -8,13 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
-/** Writes the plans of a run into its history without judging them, and remembers who was preempted for whom. */
+/** Writes the plans of a run into its history without judging them, and remembers what each start has cost. */
 final class Narrator implements Observer {
-    private final Map<String, Set<String>> victims = new HashMap<>();
+    private final Map<String, String> costs = new HashMap<>();
 
     @Override
     public void planned(Driver driver, Plan plan, List<BackfillReservation> before) {
@@ -22,19 +19,16 @@ final class Narrator implements Observer {
         for (GangPlacement gang : plan.getGangsList()) {
             Step step = Step.of(model, gang);
             driver.history.note("  plan: " + step);
+            Victim.Cost cost = Victim.cost(step.victims(), model.now);
             step.taker()
-                    .ifPresent(taker -> victims.putIfAbsent(
-                            taker.gang().name(),
-                            step.victims().stream()
-                                    .map(victim ->
-                                            victim.kind() + " " + victim.gang().name())
-                                    .collect(Collectors.toCollection(TreeSet::new))));
+                    .ifPresent(taker -> costs.putIfAbsent(
+                            taker.gang().name(), step.victims().size() + " victims at " + cost));
             model = model.after(step);
         }
     }
 
-    /** Returns the victims of a job's first placement, if it had one. */
-    Optional<Set<String>> victimsOf(Job job) {
-        return Optional.ofNullable(victims.get(job.getName()));
+    /** Describes the victims of a job's first placement, if it had one. Victims of equal harm are as good as each other. */
+    Optional<String> victimsOf(Job job) {
+        return Optional.ofNullable(costs.get(job.getName()));
     }
 }

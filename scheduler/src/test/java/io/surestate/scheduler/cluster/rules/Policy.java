@@ -158,9 +158,15 @@ final class Policy {
 
     /** Returns the nodes of the windows that the job would meet if it ran for this long, and that do not admit it. */
     int closedNodes(Gang gang, long now, long millis) {
+        return closedNodes(gang, now, millis, 0);
+    }
+
+    /** Leaves out the windows that have one of these nodes. */
+    int closedNodes(Gang gang, long now, long millis, int nodes) {
         int closed = 0;
         for (AdvanceReservation window : state.policy().reservations()) {
-            if (window.getStartMillis() < now + millis
+            if ((Host.mask(window.getNodesList()) & nodes) == 0
+                    && window.getStartMillis() < now + millis
                     && window.getStartMillis() + window.getDurationMillis() > now
                     && window.getTenantsList().stream().noneMatch(tenant -> isBelow(gang, tenant))) {
                 closed |= Host.mask(window.getNodesList());

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
+import io.surestate.api.v1.Tenant;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.HashMap;
 import java.util.List;
@@ -36,9 +37,19 @@ final class Protection {
             if (count > levels.length || (victim.kind() == Victim.Kind.PART && !leavesMinimum(victim, victims))) {
                 return NEVER;
             }
-            level = Math.max(level, levels[count - 1]);
+            level = Math.max(level, staysFull(victim, levels[count - 1], victims) ? 0 : levels[count - 1]);
         }
         return level <= model.policy.deepestLevel(taker) && keepsMinReady(model, victims) ? level : NEVER;
+    }
+
+    /** Returns whether this is a job of the taker's tenant, and the guarantee that covers it is full even without the victims. */
+    private boolean staysFull(Victim victim, int covered, List<Victim> victims) {
+        if (covered == 0 || covered == NEVER || !victim.gang().tenant().equals(taker.tenant())) {
+            return false;
+        }
+        Tenant tenant = model.policy.ancestry(taker.tenant()).get(covered - 1);
+        Amounts left = model.usage(other -> model.policy.isBelow(other, tenant.getName()), Victim.ids(victims));
+        return Bounds.of(tenant.getGuaranteed()).areReached(left, Held.sum(victim.held()));
     }
 
     private static boolean leavesMinimum(Victim part, List<Victim> victims) {
@@ -60,8 +71,10 @@ final class Protection {
             case PART -> Coverage.further(gang, victim.group());
             case WHOLE -> List.of(Coverage.minimum(gang));
         };
+        // A gang that may be stopped may also lose any of its parts.
+        int whole = isTooYoung(model, gang) ? NEVER : model.coverage().level(gang, Coverage.minimum(gang));
         return parts.stream()
-                .mapToInt(part -> level(gang, model.coverage().level(gang, part)))
+                .mapToInt(part -> level(gang, Math.min(whole, model.coverage().level(gang, part))))
                 .sorted()
                 .toArray();
     }

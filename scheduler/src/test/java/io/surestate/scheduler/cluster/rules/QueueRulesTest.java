@@ -3,33 +3,42 @@ package io.surestate.scheduler.cluster.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks the seven rules of the queue on small random clusters, against exhaustive search. {@code -Drules.seeds=100000} makes a long
- * run, and {@code -Drules.first=17 -Drules.seeds=1} repeats one cluster. {@code -Drules.learning=100} gives all of them the queue that learns, see {@link Driver.Mode}.
+ * run, and {@code -Drules.only=17,42} repeats some clusters. {@code -Drules.learning=100} gives all of them the queue that learns, see {@link Driver.Mode}.
  */
 class QueueRulesTest {
     private static final int SEEDS_DEFAULT = 200;
 
     @Test
     void theRulesHoldOnRandomClusters() {
-        long first = Long.getLong("rules.first", 1);
-        int seeds = Integer.getInteger("rules.seeds", SEEDS_DEFAULT);
+        long[] seeds = seeds();
         Findings findings = new Findings();
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed : seeds) {
             findings.begin(seed);
             check(new Dice(seed), findings);
         }
         String report = findings.examples() + "\n\n" + findings.summary();
         System.out.println(report);
         assertThat(findings.violated()).withFailMessage(() -> report).isEmpty();
-        if (seeds >= SEEDS_DEFAULT) {
+        if (seeds.length >= SEEDS_DEFAULT) {
             assertThat(findings.unexercised())
                     .as("checks that had nothing to judge")
                     .isEmpty();
         }
+    }
+
+    private static long[] seeds() {
+        long first = Long.getLong("rules.first", 1);
+        String only = System.getProperty("rules.only", "");
+        return only.isEmpty()
+                ? LongStream.range(first, first + Integer.getInteger("rules.seeds", SEEDS_DEFAULT))
+                        .toArray()
+                : Stream.of(only.split(",")).mapToLong(Long::parseLong).toArray();
     }
 
     private static void check(Dice dice, Findings findings) {

@@ -54,12 +54,14 @@ final class Takers {
         }
     }
 
+    /** A gang that is in one rack stays there. */
     private static boolean mayMove(Model model, Gang gang, TaskGroup group, Held ofSlice, long tasks) {
         List<Held> all = gang.tasks(group);
         return gang.status().getSliceWaitUntilMillis() <= model.now
                 && gang.entry().count(TaskState.TASK_STATE_STOPPING) == 0
                 && all.get(0).slot().part() != ofSlice.slot().part()
                 && all.size() - tasks >= Slot.minimum(group)
+                && Integer.bitCount(Held.racks(all)) > 1
                 && ofSlice.slot().tie(gang.job()).contains("/");
     }
 

@@ -63,6 +63,26 @@ final class Trial {
         return find(fit, victims, level);
     }
 
+    /** Returns whether a gang that grows would exceed a limit with these tasks and those that its broken slices lack. */
+    boolean lacksQuotaBesideBrokenSlices() {
+        Amounts wanted = taker.amounts().atMost();
+        int missing = 0;
+        for (TaskGroup group : taker.gang().spec().getGroupsList()) {
+            for (List<Held> part : taker.gang().parts(group)) {
+                boolean other = taker.slots().stream()
+                        .noneMatch(slot -> slot.isIn(group)
+                                && slot.part() == part.get(0).slot().part());
+                for (int task = part.size(); other && task < Slot.partSize(group); task++) {
+                    wanted = wanted.plus(Amounts.of(group).atMost());
+                    missing++;
+                }
+            }
+        }
+        return taker.grows()
+                && missing > 0
+                && !new QuotaRoom(model, taker.gang(), Set.of(), reservedQuota).allows(wanted);
+    }
+
     /** Returns whether one group, or all but one, can be placed so that the rest no longer fits. */
     boolean hasDeadEnd(List<Victim> victims, int level) {
         for (TaskGroup group : taker.gang().spec().getGroupsList()) {

@@ -92,22 +92,27 @@ final class VictimSets {
                 .findFirst();
     }
 
-    /** Returns a set in which jobs of the same tenant with a lower priority take the place of one of these whole gangs. */
+    /** Returns a set in which jobs of the same tenant with a lower priority take the place of one of the gangs that lose most. */
     Optional<List<Victim>> withLowerPriority(List<Victim> victims) {
         return victims.stream()
-                .filter(victim -> victim.kind() == Victim.Kind.WHOLE)
                 .flatMap(victim -> {
                     List<Victim> lower = lowerThan(victim, victims);
-                    return lower.isEmpty() ? Stream.empty() : completed(without(victims, victim), lower).stream();
+                    List<Victim> others = victims.stream()
+                            .filter(one ->
+                                    !one.gang().uid().equals(victim.gang().uid()))
+                            .toList();
+                    return lower.isEmpty() ? Stream.empty() : completed(others, lower).stream();
                 })
                 .findFirst();
     }
 
-    /** Returns the candidates of the victim's tenant that have a lower priority and are not chosen yet. */
+    /** Returns the candidates that could take a victim's place: those of its tenant with a lower priority that are not chosen yet. */
     List<Victim> lowerThan(Victim victim, List<Victim> chosen) {
         Policy policy = trial.model.policy;
         Set<String> taken = Victim.ids(chosen);
+        Victim.Kind worst = Victim.cost(chosen, now).kind();
         return candidates.stream()
+                .filter(other -> victim.kind() == worst && other.kind().compareTo(worst) <= 0)
                 .filter(other -> other.gang().tenant().equals(victim.gang().tenant())
                         && policy.priority(other.gang()) < policy.priority(victim.gang())
                         && other.held().stream().anyMatch(held -> !taken.contains(held.id())))
