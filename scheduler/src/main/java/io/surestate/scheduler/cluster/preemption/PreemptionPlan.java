@@ -13,10 +13,12 @@ import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Collects the preemptions of one plan, and shows each further claimant the cluster that the earlier ones leave. Single use. */
@@ -38,6 +40,8 @@ final class PreemptionPlan {
     /** Holds the tenants whose guarantees may by now cover more than {@link #running} says. */
     private final Set<String> extended = new TreeSet<>();
 
+    private final Set<Victim.Kind> kinds = EnumSet.noneOf(Victim.Kind.class);
+    private final Map<String, Integer> lowestPriorities = new TreeMap<>();
     private int placements;
     private int evictions;
 
@@ -53,6 +57,20 @@ final class PreemptionPlan {
         this.usage = tracker.usage().overlay();
         this.withAll = withAll;
         this.withSome = withSome;
+        for (RunningGang gang : running) {
+            gang.victims.forEach(one -> kinds.add(one.kind()));
+            lowestPriorities.merge(gang.job.getTenant(), gang.priority, Math::min);
+        }
+    }
+
+    /** Returns whether any running gang has a part of this kind. */
+    boolean hasAny(Victim.Kind kind) {
+        return kinds.contains(kind);
+    }
+
+    /** Returns whether no running gang of the same tenant has a lower priority. */
+    boolean hasLowestPriority(RunningGang gang) {
+        return gang.priority <= lowestPriorities.getOrDefault(gang.job.getTenant(), gang.priority);
     }
 
     List<GangPlacement> gangs() {
@@ -68,12 +86,12 @@ final class PreemptionPlan {
 
     /** Returns what a job with these rights may take, in the {@link VictimOrders#byHarm order of their harm}. */
     List<Victim> candidates(PreemptionRights rights) {
-        List<Victim> all = candidates.computeIfAbsent(
-                rights.key(),
-                first -> VictimOrders.byHarm(
-                        running.stream().flatMap(rights::candidates).toList(), budgets()));
-        all.removeIf(one -> !one.gang.taken.isEmpty() && one.gang.taken.contains(one));
-        return all;
+        return candidates.computeIfAbsent(rights.key(), first -> {
+            List<Victim> all = VictimOrders.byHarm(
+                    running.stream().flatMap(rights::candidates).toList(), budgets());
+            all.removeIf(one -> one.gang.taken.contains(one));
+            return all;
+        });
     }
 
     /** Returns the disruption budgets of the services, less the replicas that the plan stops. */
@@ -124,5 +142,6 @@ final class PreemptionPlan {
             stoppedReplicas.add(gang.job);
         }
         gang.taken.addAll(victims.of(gang));
+        candidates.values().forEach(all -> victims.of(gang).forEach(all::remove));
     }
 }

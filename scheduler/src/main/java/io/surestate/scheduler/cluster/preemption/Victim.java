@@ -21,11 +21,18 @@ final class Victim implements Supplier<List<Allocation>> {
     /** Holds its {@link Guarantees#level}. */
     final int level;
 
+    private final Kind kind;
+
     Victim(RunningGang gang, GangParts.Part part, TenantUsage.Held held, int level) {
         this.gang = gang;
         this.part = part;
         this.held = held;
         this.level = level;
+        this.kind = switch (part.role()) {
+            case SPARE -> Kind.SPARE;
+            case SURPLUS, MINIMUM -> Kind.PART;
+            case CORE -> Kind.WHOLE;
+        };
     }
 
     /** Returns its allocations. */
@@ -36,11 +43,7 @@ final class Victim implements Supplier<List<Allocation>> {
 
     /** Returns the mildest preemption that takes it. */
     Kind kind() {
-        return switch (part.role()) {
-            case SPARE -> Kind.SPARE;
-            case SURPLUS, MINIMUM -> Kind.PART;
-            case CORE -> Kind.WHOLE;
-        };
+        return kind;
     }
 
     /** Returns the harm of taking only this part. */

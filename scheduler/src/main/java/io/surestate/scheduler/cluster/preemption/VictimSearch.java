@@ -96,7 +96,7 @@ final class VictimSearch {
 
     /** Searches among the candidates of at most this kind, unless milder ones have sufficed. */
     private void search(List<Victim> all, Victim.Kind kind) {
-        if (best.isEmpty() && all.stream().anyMatch(one -> one.kind() == kind)) {
+        if (best.isEmpty() && plan.hasAny(kind) && all.stream().anyMatch(one -> one.kind() == kind)) {
             worst = kind;
             candidates = kind == Victim.Kind.WHOLE
                     ? all
@@ -135,7 +135,7 @@ final class VictimSearch {
         if (branchesLeft-- <= 0) {
             return;
         }
-        List<Victim> others = new ArrayList<>(cheaper(given, allowed));
+        List<Victim> others = cheaper(given, allowed);
         Optional<List<Victim>> found = minimal.among(given, others);
         if (found.isEmpty()) {
             return;
@@ -162,9 +162,15 @@ final class VictimSearch {
     /** Returns the allowed victims that could be part of a better set, together with the given ones. */
     private List<Victim> cheaper(List<Victim> given, List<Victim> allowed) {
         VictimSet set = new VictimSet(given);
-        return allowed.stream()
-                .filter(one -> improves(set.harm() + (set.gangs().contains(one.gang) ? 0 : one.leastHarm())))
-                .toList();
+        double limit = best.map(VictimSet::harm).orElse(Double.POSITIVE_INFINITY);
+        List<Victim> cheaper = new ArrayList<>();
+        for (Victim one : allowed) {
+            boolean counted = !given.isEmpty() && set.gangs().contains(one.gang);
+            if (set.harm() + (counted ? 0 : one.leastHarm()) < limit) {
+                cheaper.add(one);
+            }
+        }
+        return cheaper;
     }
 
     private boolean improves(double harm) {
@@ -195,6 +201,9 @@ final class VictimSearch {
 
     /** Replaces each gang by jobs of its tenant with a lower priority, as long as those make room too. */
     private VictimSet withLowestPriorities(VictimSet found) {
+        if (found.gangs().stream().allMatch(plan::hasLowestPriority)) {
+            return found;
+        }
         VictimSet set = found;
         Deque<RunningGang> unchecked = new ArrayDeque<>(found.gangs());
         Map<String, Integer> lowest = new LinkedHashMap<>();
