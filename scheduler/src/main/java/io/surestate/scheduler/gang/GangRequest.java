@@ -31,12 +31,12 @@ public record GangRequest(
         this(groups, topology, arrangement, 0, false);
     }
 
-    /** Returns a copy that may span at most this many domains. If none of its groups is to be close together, all now are. */
+    /** Returns a copy that may span at most this many domains. If it is greedy, or none of its groups is to be close together, all now are. */
     public GangRequest near(int domains) {
         return new GangRequest(
                 groups,
                 topology,
-                groups.stream().anyMatch(this::packs) ? arrangement : Arrangement.NEAR,
+                !greedy && groups.stream().anyMatch(this::packs) ? arrangement : Arrangement.NEAR,
                 domains,
                 greedy);
     }
