@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -201,41 +202,70 @@ public final class FutureViews {
 
     /** Counts the same for a gang that can use only the nodes at these positions. */
     public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends, BitSet usable) {
-        TaskRoom[] rooms = gang.variants().stream()
-                .map(spec -> new TaskRoom(spec, gang.domainsMax()))
-                .toArray(TaskRoom[]::new);
-        Totals[] free = new Totals[nodes.length];
-        for (int at = usable.nextSetBit(0); at >= 0; at = usable.nextSetBit(at + 1)) {
-            free[at] = nodes[at].free();
-            for (TaskRoom room : rooms) {
-                room.add(unchanged[at], Totals.NOTHING, free[at]);
-            }
-        }
+        Sums sums = new Sums(gang, usable);
         for (int count = 0; count < ends.size(); count++) {
-            if (suffice(rooms)) {
+            if (sums.suffice()) {
                 return count;
             }
-            for (Allocation allocation : ends.get(count).get()) {
+            sums.change(ends.get(count).get(), Totals::plus);
+        }
+        return sums.suffice() ? ends.size() : ends.size() + 1;
+    }
+
+    /** Returns the positions of the sets of allocations that must end, because the sums could not hold the gang if only all others did. */
+    public BitSet neededEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends, BitSet usable) {
+        Sums sums = new Sums(gang, usable);
+        ends.forEach(end -> sums.change(end.get(), Totals::plus));
+        BitSet needed = new BitSet(ends.size());
+        for (int at = 0; at < ends.size(); at++) {
+            sums.change(ends.get(at).get(), Totals::minus);
+            needed.set(at, !sums.suffice());
+            sums.change(ends.get(at).get(), Totals::plus);
+        }
+        return needed;
+    }
+
+    /** Follows what is free for one gang on the usable nodes. */
+    private final class Sums {
+        private final TaskRoom[] rooms;
+        private final Totals[] free = new Totals[nodes.length];
+        private final BitSet usable;
+
+        Sums(PendingGang gang, BitSet usable) {
+            this.usable = usable;
+            this.rooms = gang.variants().stream()
+                    .map(spec -> new TaskRoom(spec, gang.domainsMax()))
+                    .toArray(TaskRoom[]::new);
+            for (int at = usable.nextSetBit(0); at >= 0; at = usable.nextSetBit(at + 1)) {
+                free[at] = nodes[at].free();
+                for (TaskRoom room : rooms) {
+                    room.add(unchanged[at], Totals.NOTHING, free[at]);
+                }
+            }
+        }
+
+        /** Adds what the allocations hold to what is free, or subtracts it. */
+        void change(List<Allocation> allocations, BinaryOperator<Totals> operation) {
+            for (Allocation allocation : allocations) {
                 Integer at = positions.get(allocation.getNode());
                 if (at != null && usable.get(at)) {
                     Totals before = free[at];
-                    free[at] = before.plus(nodes[at].heldBy(allocation));
+                    free[at] = operation.apply(before, nodes[at].heldBy(allocation));
                     for (TaskRoom room : rooms) {
                         room.add(unchanged[at], before, free[at]);
                     }
                 }
             }
         }
-        return suffice(rooms) ? ends.size() : ends.size() + 1;
-    }
 
-    private static boolean suffice(TaskRoom[] rooms) {
-        for (TaskRoom room : rooms) {
-            if (room.suffices()) {
-                return true;
+        boolean suffice() {
+            for (TaskRoom room : rooms) {
+                if (room.suffices()) {
+                    return true;
+                }
             }
+            return false;
         }
-        return false;
     }
 
     /** Returns the view without these allocations. */

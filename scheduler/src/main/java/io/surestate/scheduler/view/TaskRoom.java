@@ -50,7 +50,7 @@ final class TaskRoom {
         void add(List<Domain> path, long tasks) {
             if (slice == 1) {
                 missing -= tasks;
-            } else if (tasks > 0) {
+            } else if (tasks != 0) {
                 String name = "";
                 for (Domain domain : path) {
                     name = level.isEmpty() || domain.getLevel().equals(level) ? domain.getName() : name;
@@ -68,13 +68,13 @@ final class TaskRoom {
                 .toArray(Group[]::new);
     }
 
-    /** Notes that more is free on a node. */
+    /** Notes that more or less is free on a node. */
     void add(NodeOffer node, Totals before, Totals after) {
         freeCpuMilli += after.cpuMilli() - before.cpuMilli();
         freeMemoryBytes += after.memoryBytes() - before.memoryBytes();
         freeDeviceMilli += after.deviceMilli() - before.deviceMilli();
         for (Group group : groups) {
-            if (after.covers(group.task)) {
+            if (after.covers(group.task) || before.covers(group.task)) {
                 group.add(node.domains(), after.times(group.task) - before.times(group.task));
             }
         }

@@ -70,6 +70,10 @@ record Totals(long cpuMilli, double memoryBytes, long deviceMilli) {
         return new Totals(cpuMilli + other.cpuMilli, memoryBytes + other.memoryBytes, deviceMilli + other.deviceMilli);
     }
 
+    Totals minus(Totals other) {
+        return new Totals(cpuMilli - other.cpuMilli, memoryBytes - other.memoryBytes, deviceMilli - other.deviceMilli);
+    }
+
     boolean covers(Totals other) {
         return cpuMilli >= other.cpuMilli
                 && memoryBytes * (1 + ROUNDING) >= other.memoryBytes

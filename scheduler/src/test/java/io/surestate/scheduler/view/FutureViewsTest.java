@@ -16,6 +16,8 @@ import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -41,6 +43,26 @@ class FutureViewsTest {
         assertThat(new FutureViews(cluster.state(), List.of(), false)
                         .fewestEnds(new PendingGang("next", 1, 1, spec), ends(cluster.state())))
                 .isEqualTo(expected);
+    }
+
+    @Property(tries = 40, seed = "20270103")
+    void anEndIsNeededIfAllOthersDoNotSuffice(@ForAll long seed) {
+        RandomWorkload workload = new RandomWorkload(seed, false);
+        for (int i = 0; i < 8; i++) {
+            workload.cluster.run(workload.nextJob());
+        }
+        List<Supplier<List<Allocation>>> ends = ends(workload.cluster.state());
+        FutureViews views = new FutureViews(workload.cluster.state(), List.of(), false);
+        PendingGang gang = new PendingGang("next", 1, 1, workload.nextJob().getSpec());
+        List<Supplier<List<Allocation>>> first = ends.subList(0, Math.min(ends.size(), views.fewestEnds(gang, ends)));
+
+        BitSet needed = views.neededEnds(gang, first, views.positionsOf(any -> true));
+
+        for (int at = 0; at < first.size(); at++) {
+            List<Supplier<List<Allocation>>> others = new ArrayList<>(first);
+            others.remove(at);
+            assertThat(needed.get(at)).isEqualTo(views.fewestEnds(gang, others) > others.size());
+        }
     }
 
     @Property(tries = 40, seed = "20261229")

@@ -4,6 +4,7 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.gang.Bisection;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,10 +64,16 @@ record MinimalVictims(VictimTrials trials) {
                     .orElse(best);
         }
         int searchesMax = trials.searches() + SPARING_SEARCHES_MAX;
+        BitSet needed = trials.needed(joined(given, best));
         for (int at = best.size() - 1; at >= 0 && trials.searches() < searchesMax; at--) {
-            List<Victim> fewer = new ArrayList<>(best);
-            fewer.remove(at);
-            best = trials.fits(joined(given, fewer)).isPresent() ? fewer : best;
+            if (!needed.get(given.size() + at)) {
+                List<Victim> fewer = new ArrayList<>(best);
+                fewer.remove(at);
+                if (trials.fits(joined(given, fewer)).isPresent()) {
+                    best = fewer;
+                    needed = trials.needed(joined(given, best));
+                }
+            }
         }
         return best;
     }

@@ -96,6 +96,11 @@ final class VictimTrials {
         return plan.views.fewestEnds(missing, victims, positions);
     }
 
+    /** Returns the positions of the victims without whose end the sums could not hold the claimant. */
+    BitSet needed(List<Victim> victims) {
+        return plan.views.neededEnds(missing, victims, positions);
+    }
+
     /** Returns the placement that the claimant gets without these victims, if it gets all that it needs at its level. */
     Optional<GangPlacement> fits(List<Victim> victims) {
         if (fewest(victims) > victims.size()) {
