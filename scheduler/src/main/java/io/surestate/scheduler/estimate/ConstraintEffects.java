@@ -5,6 +5,7 @@ import io.surestate.api.Quotas;
 import io.surestate.api.Words;
 import io.surestate.api.v1.ConstraintEffect;
 import io.surestate.api.v1.Countable;
+import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
@@ -28,12 +29,16 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Counts the nodes that each constraint of a job excludes on its own. One instance can serve many jobs and states. Not thread-safe. */
 final class ConstraintEffects {
@@ -81,11 +86,10 @@ final class ConstraintEffects {
                     "devices that are not quarantined",
                     QuarantineReason.nodes(state).size());
         }
-        variants(job).stream()
-                .limit(1)
-                .flatMap(spec -> spec.getGroupsList().stream())
-                .limit(LISTED_MAX)
-                .forEach(this::addGroup);
+        listedGroups(job).forEach(group -> {
+            addInstalled(group);
+            addPresent(group, now.rows());
+        });
         filters.forEach(filter -> add(filter, "", now.rows()));
         return List.copyOf(effects);
     }
@@ -104,6 +108,50 @@ final class ConstraintEffects {
         return usable.fits(gang(job), NodeScope.ALL);
     }
 
+    /** Returns whether it would also fit on the part of that hardware that is in the scope. */
+    boolean fitsUsableHardware(Job job, NodeScope scope) {
+        return usable.fits(gang(job), scope);
+    }
+
+    /** Returns whether the job fits the empty cluster, but not its schedulable nodes. */
+    boolean needsUnschedulableNodes(Job job) {
+        return fitsEmptyCluster(job) && !whenEmpty.fits(gang(job), schedulable());
+    }
+
+    private NodeScope schedulable() {
+        return NodeScope.ALL.filter(
+                node -> state.node(node).filter(NodeEntry::schedulable).isPresent());
+    }
+
+    /** Returns the constraint that excludes most of the nodes on which a task of the job could run once they are empty. */
+    Optional<String> scarcest(Job job) {
+        effects.clear();
+        listedGroups(job).forEach(group -> {
+            Shape shape = Shape.of(
+                    group.getResources(),
+                    NodeFilters.of(group).stream().filter(TaskFilter::isStatic).toList(),
+                    usable.view().consumables());
+            Set<String> able = usable.rows().stream()
+                    .filter(row -> TaskCapacity.on(row, shape) > 0)
+                    .map(NodeRow::name)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            addPresent(
+                    group,
+                    now.rows().stream().filter(row -> able.contains(row.name())).toList());
+        });
+        return effects.stream()
+                .filter(effect -> effect.getExcludedNodes() > 0)
+                .max(Comparator.comparingInt(ConstraintEffect::getExcludedNodes))
+                .map(ConstraintEffect::getConstraint);
+    }
+
+    private Stream<TaskGroup> listedGroups(Job job) {
+        return variants(job).stream()
+                .limit(1)
+                .flatMap(spec -> spec.getGroupsList().stream())
+                .limit(LISTED_MAX);
+    }
+
     /** Returns whether a job that does not fit now would fit without its slices and required domains. */
     boolean lacksOnlyDomains(Job job) {
         return JobFacts.requiresDomain(job.getSpec())
@@ -118,10 +166,7 @@ final class ConstraintEffects {
         return QuarantineReason.concerns(job)
                 && !QuarantineReason.nodes(state).isEmpty()
                 && !fitsUsableHardware(job)
-                && whenEmpty.fits(
-                        gang(job),
-                        NodeScope.ALL.filter(node ->
-                                state.node(node).filter(NodeEntry::schedulable).isPresent()));
+                && whenEmpty.fits(gang(job), schedulable());
     }
 
     /** Returns the budget or fabric pool that alone keeps the job from fitting now, or once the cluster is empty. */
@@ -150,40 +195,57 @@ final class ConstraintEffects {
         return state.accelerators().alternatives(job.getSpec());
     }
 
-    private void addGroup(TaskGroup group) {
-        Resources request = group.getResources();
-        List<TaskFilter> filters = NodeFilters.of(group);
-        filters.stream().filter(TaskFilter::isStatic).forEach(filter -> add(filter, group.getName(), whenEmpty.rows()));
-        if (request.getDevicesCount() > 0) {
-            String devices = request.getDevicesList().stream()
+    /** Adds the constraints that exclude a node even when it is empty. */
+    private void addInstalled(TaskGroup group) {
+        NodeFilters.of(group).stream()
+                .filter(TaskFilter::isStatic)
+                .forEach(filter -> add(filter, group.getName(), whenEmpty.rows()));
+        addDevices(group, "deviceModel", " installed", whenEmpty.rows());
+    }
+
+    private void addDevices(TaskGroup group, String constraint, String suffix, List<NodeRow> rows) {
+        List<DeviceRequest> lines = group.getResources().getDevicesList();
+        if (!lines.isEmpty()) {
+            String devices = lines.stream()
                     .limit(LISTED_MAX)
                     .map(line -> line.getCount() + " " + Quotas.name(line.getKind()))
                     .collect(Collectors.joining(" and "));
-            Consumer<TaskGroup.Builder> only =
-                    task -> task.getResourcesBuilder().addAllDevices(request.getDevicesList());
-            add(group, "deviceModel", devices + " installed", whenEmpty.rows(), only);
-            add(group, "devices", devices + " free", now.rows(), only);
+            add(
+                    group,
+                    constraint,
+                    devices + suffix,
+                    rows,
+                    task -> task.getResourcesBuilder().addAllDevices(lines));
         }
+    }
+
+    /** Adds the constraints that exclude some of these nodes as they are now. */
+    private void addPresent(TaskGroup group, List<NodeRow> rows) {
+        Resources request = group.getResources();
+        addDevices(group, "devices", " free", rows);
         addFree(
                 group,
+                rows,
                 "cpu",
                 request.getCpuMillicores(),
                 milli -> Quotas.format(Quotas.CPU, milli) + " cpu",
                 Resources.Builder::setCpuMillicores);
-        addFree(group, "memory", request.getMemoryBytes(), Words::bytes, Resources.Builder::setMemoryBytes);
+        addFree(group, rows, "memory", request.getMemoryBytes(), Words::bytes, Resources.Builder::setMemoryBytes);
         addFree(
                 group,
+                rows,
                 "expansionMemory",
                 request.getExpansionMemoryBytes(),
                 Words::bytes,
                 Resources.Builder::setExpansionMemoryBytes);
         addFree(
                 group,
+                rows,
                 "network",
                 request.getNetworkBitsPerSecond(),
                 Words::bitRate,
                 Resources.Builder::setNetworkBitsPerSecond);
-        addFree(group, "storage", request.getStorageBytes(), Words::bytes, Resources.Builder::setStorageBytes);
+        addFree(group, rows, "storage", request.getStorageBytes(), Words::bytes, Resources.Builder::setStorageBytes);
         for (Countable consumable :
                 request.getCountablesList().stream().limit(LISTED_MAX).toList()) {
             long all = ClusterConsumables.times(consumable.getAmount(), GroupSize.min(group));
@@ -198,13 +260,13 @@ final class ConstraintEffects {
                         group,
                         "consumables",
                         consumable.getAmount() + " " + consumable.getName() + " free",
-                        now.rows(),
+                        rows,
                         only -> only.getResourcesBuilder().addCountables(consumable));
             }
         }
-        filters.stream()
+        NodeFilters.of(group).stream()
                 .filter(filter -> !filter.isStatic())
-                .forEach(filter -> add(filter, group.getName(), now.rows()));
+                .forEach(filter -> add(filter, group.getName(), rows));
     }
 
     private void add(NodeFilter filter, String group, List<NodeRow> rows) {
@@ -213,6 +275,7 @@ final class ConstraintEffects {
 
     private void addFree(
             TaskGroup group,
+            List<NodeRow> rows,
             String constraint,
             long amount,
             LongFunction<String> format,
@@ -222,7 +285,7 @@ final class ConstraintEffects {
                     group,
                     constraint,
                     format.apply(amount) + " free",
-                    now.rows(),
+                    rows,
                     only -> set.accept(only.getResourcesBuilder(), amount));
         }
     }

@@ -21,7 +21,7 @@ public final class ExpectedStarts {
      * An expected start.
      *
      * @param time its timestamp, or 0 if it is unknown
-     * @param after the ends that it waits for, the last first
+     * @param after the last ends that it waits for, the latest first
      * @param nodes where the simulation started the job
      */
     public record Start(long time, StartBasis basis, List<End> after, List<String> nodes) {
@@ -29,7 +29,19 @@ public final class ExpectedStarts {
     }
 
     /** The expected end or preemption of a job. */
-    public record End(long time, Job job, boolean preempted) {}
+    public record End(long time, Job job, Cause cause) {
+        /** Why it ends, as seen by the job that waits for it. */
+        public enum Cause {
+            FINISHED,
+            PREEMPTED,
+            PREEMPTED_FOR_ANOTHER
+        }
+
+        /** Returns whether the job that waits for it preempts it. */
+        public boolean preempted() {
+            return cause == Cause.PREEMPTED;
+        }
+    }
 
     /** The running jobs whose end can be predicted: their size, and their size times the time that they have left. */
     private record Running(double size, double work) {}

@@ -24,6 +24,7 @@ import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
@@ -278,15 +279,36 @@ public final class Explainer {
         } else if (amount.isPresent()) {
             explanation.setBindingConstraint(amount.get().getConstraint());
         } else {
-            explanation.setBindingConstraint(binding(effects, filters, !ahead.isEmpty(), suggestion));
+            explanation.setBindingConstraint(binding(effects, filters, closed, !ahead.isEmpty(), suggestion));
         }
-        estimateStart(closed, effects);
+        Optional<PreemptionObstacles.Obstacle> obstacle =
+                violation.isEmpty() && lacksRoom(effects, closed) ? trials.obstacle(job) : Optional.empty();
+        obstacle.ifPresent(found -> explanation.setReason(explanation.getReason() + "; " + found.text()));
+        estimateStart(
+                closed,
+                effects,
+                obstacle.map(PreemptionObstacles.Obstacle::until).orElse(OptionalLong.empty()));
+    }
+
+    /** Returns whether running jobs are in its way. */
+    private boolean lacksRoom(ConstraintEffects effects, List<Window> closed) {
+        NodeScope open = NodeScope.outside(closed);
+        return !effects.fits(job, open) && effects.fitsUsableHardware(job, open);
     }
 
     private String binding(
-            ConstraintEffects effects, List<NodeFilter> filters, boolean behindHead, Optional<Suggestion> suggestion) {
+            ConstraintEffects effects,
+            List<NodeFilter> filters,
+            List<Window> closed,
+            boolean behindHead,
+            Optional<Suggestion> suggestion) {
         if (effects.fits(job, NodeScope.of(filters))) {
             return behindHead ? BackfillFilter.NAME : "priority";
+        }
+        boolean fitsInService = effects.fitsUsableHardware(job);
+        if (fitsInService && !closed.isEmpty() && !effects.fitsUsableHardware(job, NodeScope.outside(closed))) {
+            // No end of a job would help it.
+            return new ReservationFilter(closed).name();
         }
         for (int kept = filters.size() - 1; kept >= 0; kept--) {
             if (effects.fits(job, NodeScope.of(filters.subList(0, kept)))) {
@@ -298,26 +320,38 @@ public final class Explainer {
         }
         Optional<String> relaxed = suggestion.map(Suggestion::constraint);
         List<ConstraintEffect> excluding = explanation.getConstraintsList().stream()
-                .filter(effect -> effect.getExcludedNodes() > 0
-                        && (!effect.getGroup().isEmpty()
-                                || effect.getConstraint().equals("nodeState")))
+                .filter(effect ->
+                        effect.getExcludedNodes() > 0 && !effect.getGroup().isEmpty())
                 .toList();
         return relaxed.filter(name -> OF_SEVERAL_NODES.contains(name)
                         || excluding.stream()
                                 .anyMatch(effect -> effect.getConstraint().equals(name)))
-                .or(() -> excluding.stream()
-                        .max(Comparator.comparingInt(ConstraintEffect::getExcludedNodes))
-                        .map(ConstraintEffect::getConstraint))
+                .or(() -> fitsInService ? effects.scarcest(job) : lasting(effects, excluding))
                 .or(() -> relaxed)
                 .orElse("count");
     }
 
-    private void estimateStart(List<Window> closed, ConstraintEffects effects) {
+    /** Returns the constraint that keeps a job from the hardware that is in service, even when that is empty. */
+    private Optional<String> lasting(ConstraintEffects effects, List<ConstraintEffect> excluding) {
+        return effects.needsUnschedulableNodes(job)
+                ? Optional.of("nodeState")
+                : excluding.stream()
+                        .max(Comparator.comparingInt(ConstraintEffect::getExcludedNodes))
+                        .map(ConstraintEffect::getConstraint);
+    }
+
+    /** @param preemptsAt when the minimum run times in its way are over */
+    private void estimateStart(List<Window> closed, ConstraintEffects effects, OptionalLong preemptsAt) {
         ExpectedStarts estimates = simulation.apply(Set.of(job.getUid()));
-        ExpectedStarts.Start start = snapshot.selected().stream()
+        ExpectedStarts.Start estimated = snapshot.selected().stream()
                 .findFirst()
                 .map(position -> estimates.of(job.getUid(), position))
                 .orElseGet(() -> estimates.simulated(job.getUid()));
+        ExpectedStarts.Start start = preemptsAt.isPresent() && estimated.basis() != StartBasis.START_BASIS_SIMULATED
+                // The simulation has not got so far, or does not know the job.
+                ? new ExpectedStarts.Start(
+                        preemptsAt.getAsLong(), StartBasis.START_BASIS_EARLIEST, List.of(), List.of())
+                : estimated;
         explanation.setExpectedStartMillis(start.time()).setStartBasis(start.basis());
         explanation.addAllExpectedNodes(start.nodes());
         if (start.time() == snapshot.now() && start.after().stream().anyMatch(ExpectedStarts.End::preempted)) {
@@ -335,7 +369,10 @@ public final class Explainer {
         Stream<String> domainWait = Stream.of(DomainWait.of(snapshot.state(), job, snapshot.clusterMillis()))
                 .filter(wait -> wait.endTimestamp() == start.time())
                 .map(wait -> "the end of its domainWait");
-        Stream.of(domainWait, windows, jobs, otherwise(start, effects))
+        Stream<String> minimumRunTime = preemptsAt.stream()
+                .filter(until -> until <= start.time())
+                .mapToObj(until -> "the end of a minimum run time, at " + Instant.ofEpochSecond(until / 1_000));
+        Stream.of(domainWait, minimumRunTime, windows, jobs, otherwise(start, effects))
                 .flatMap(part -> part)
                 .distinct()
                 .limit(AWAITED_MAX)
@@ -344,9 +381,11 @@ public final class Explainer {
 
     private String describe(ExpectedStarts.End end) {
         String name = JobFacts.nameFor(job, end.job());
-        return end.preempted()
-                ? "the preemption of " + name
-                : "the end of " + name + ", predicted for " + Instant.ofEpochSecond(end.time() / 1_000);
+        return switch (end.cause()) {
+            case PREEMPTED -> "the preemption of " + name;
+            case PREEMPTED_FOR_ANOTHER -> "the preemption of " + name + " for another job";
+            case FINISHED -> "the end of " + name + ", predicted for " + Instant.ofEpochSecond(end.time() / 1_000);
+        };
     }
 
     private Stream<String> otherwise(ExpectedStarts.Start start, ConstraintEffects effects) {

@@ -16,6 +16,7 @@ import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.ArrayList;
@@ -82,8 +83,10 @@ record Relaxation(
         // Priority comes before fair share, so a higher one would outbid any other tenant that waits.
         boolean waitsAlone = state.backlogs().keySet().stream().allMatch(job.getTenant()::equals);
         int highest = limits.hasMaxPriority() ? limits.getMaxPriority() : JobLimits.PRIORITY_ABSOLUTE_MAX;
+        ClassRules rules = new ClassRules(state);
+        int ofClasses = rules.priority(job) - spec.getPriority();
         ahead.all().stream()
-                .map(reservation -> reservation.job().getSpec().getPriority() + 1)
+                .map(reservation -> rules.priority(reservation.job()) + 1 - ofClasses)
                 .max(Integer::compare)
                 .filter(priority -> waitsAlone && priority > spec.getPriority() && priority <= highest)
                 .ifPresent(priority -> all.add(single(

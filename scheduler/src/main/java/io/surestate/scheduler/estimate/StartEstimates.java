@@ -1,6 +1,8 @@
 package io.surestate.scheduler.estimate;
 
 import io.surestate.api.JobGates;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -22,13 +24,16 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Estimates start times by running the queue forward with predicted run times. It assumes that no job arrives and no
@@ -55,10 +60,10 @@ final class StartEstimates {
             Comparator.comparingLong(End::time).thenComparing(end -> end.job().getUid()));
     private final Map<String, Start> starts = new LinkedHashMap<>();
 
-    /** Maps each node to the last jobs that left it. */
+    /** Maps each node to the last jobs that have left it in the present step. Earlier ends did not suffice for any start. */
     private final Map<String, List<End>> endedOn = new LinkedHashMap<>();
 
-    private List<End> lastEnded = List.of();
+    private final List<End> lastEnded = new ArrayList<>();
     private int endedTasks;
     /** Counts the timers that have fired since a job last started or ended. */
     private int idleTimers;
@@ -133,11 +138,16 @@ final class StartEstimates {
         for (JobEntry entry : snapshot.state().jobs()) {
             Job job = entry.job();
             if (entry.count(TaskState.TASK_STATE_STOPPING) > 0) {
-                recordEnd(new End(now(), job, false), entry);
+                recordEnd(
+                        new End(now(), job, End.Cause.FINISHED),
+                        entry.tasks().stream()
+                                .filter(task -> task.getState() == TaskState.TASK_STATE_STOPPING)
+                                .map(Task::getNode)
+                                .toList());
                 cluster.stop(job.getUid());
             }
             if (ExpectedStarts.isPlaced(job)) {
-                expectedEnd(snapshot, job).ifPresent(end -> ends.add(new End(end, job, false)));
+                expectedEnd(snapshot, job).ifPresent(end -> ends.add(new End(end, job, End.Cause.FINISHED)));
             }
         }
     }
@@ -170,19 +180,22 @@ final class StartEstimates {
                         + 2
                                 * (snapshot.state().policy().reservations().size()
                                         + snapshot.preallocated().size());
-        long timer = repeating ? queue.nextDomainWaitEndMillis() : queue.nextPlanMillis();
+        long timer = repeating
+                ? Math.min(queue.nextDomainWaitEndMillis(), queue.nextPreemptionMillis())
+                : queue.nextPlanMillis();
         long nextEnd = ends.isEmpty() ? Long.MAX_VALUE : ends.element().time() - offset;
         complete = timer == Long.MAX_VALUE && nextEnd == Long.MAX_VALUE;
         if (complete) {
             return;
         }
+        endedOn.clear();
+        lastEnded.clear();
         cluster.advance(Math.min(timer, nextEnd));
         if (timer < nextEnd) {
             idleTimers++;
             return;
         }
         idleTimers = 0;
-        lastEnded = new ArrayList<>();
         for (int ended = 0;
                 !ends.isEmpty() && (ended < endsPerStep || ends.element().time() <= now());
                 ended++) {
@@ -192,16 +205,17 @@ final class StartEstimates {
                     .job(end.job().getUid())
                     .filter(entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
                     .ifPresent(entry -> {
-                        recordEnd(end, entry);
-                        lastEnded.add(end);
+                        recordEnd(end, entry.tasks().stream().map(Task::getNode).toList());
+                        lastEnded.add(0, end);
                         cluster.finish(entry.job().getUid());
                     });
         }
     }
 
-    private void recordEnd(End end, JobEntry entry) {
-        endedTasks += entry.tasks().size();
-        for (String node : entry.tasks().stream().map(Task::getNode).distinct().toList()) {
+    /** @param nodes has the node of each task that ends */
+    private void recordEnd(End end, List<String> nodes) {
+        endedTasks += nodes.size();
+        for (String node : new LinkedHashSet<>(nodes)) {
             List<End> ended = endedOn.computeIfAbsent(node, absent -> new ArrayList<>());
             ended.add(0, end);
             ended.subList(Math.min(AWAITED_MAX, ended.size()), ended.size()).clear();
@@ -214,24 +228,41 @@ final class StartEstimates {
             if (scheduler.stops(plan, victim)) {
                 ends.removeIf(end -> end.job().getUid().equals(victim.getUid()));
             }
-            recordEnd(
-                    new End(now(), victim, true),
-                    cluster.state().job(victim.getUid()).orElseThrow());
         }
         for (GangPlacement gang : plan.getGangsList()) {
+            Map<String, List<String>> victims = victimsOf(gang);
             cluster.state()
                     .job(gang.getJobUid())
                     .map(JobEntry::job)
                     .filter(JobGates::isSchedulable)
-                    .ifPresent(job -> started(job, gang));
+                    .ifPresent(job -> started(job, gang, victims.keySet()));
+            victims.forEach((uid, nodes) -> recordEnd(preemption(uid, End.Cause.PREEMPTED_FOR_ANOTHER), nodes));
         }
     }
 
-    private void started(Job job, GangPlacement gang) {
-        List<End> after = gang.getPlacementsList().stream()
+    /** Maps the uid of each job that this gang evicts to the nodes of the evicted tasks. */
+    private Map<String, List<String>> victimsOf(GangPlacement gang) {
+        Map<String, List<String>> victims = new TreeMap<>();
+        gang.getEvictionsList().stream()
+                .map(Eviction::getAllocation)
+                .flatMap(evicted -> cluster.state().allocation(evicted.getNode(), evicted.getId()).stream())
+                .filter(Allocation::hasTask)
+                .forEach(held -> victims.computeIfAbsent(held.getTask().getJobUid(), first -> new ArrayList<>())
+                        .add(held.getNode()));
+        return victims;
+    }
+
+    private End preemption(String uid, End.Cause cause) {
+        return new End(now(), cluster.state().job(uid).orElseThrow().job(), cause);
+    }
+
+    private void started(Job job, GangPlacement gang, Set<String> victims) {
+        Stream<End> left = gang.getPlacementsList().stream()
                 .flatMap(placement -> endedOn.getOrDefault(placement.getNode(), List.of()).stream())
+                .filter(end -> !victims.contains(end.job().getUid()))
                 .distinct()
-                .sorted(Comparator.comparingLong(End::time).reversed())
+                .sorted(Comparator.comparingLong(End::time).reversed());
+        List<End> after = Stream.concat(victims.stream().map(uid -> preemption(uid, End.Cause.PREEMPTED)), left)
                 .limit(AWAITED_MAX)
                 .toList();
         boolean atOnce = now() == snapshot.now() && after.isEmpty();
@@ -248,7 +279,7 @@ final class StartEstimates {
                                 .toList()));
         OptionalLong run = snapshot.predict(job);
         if (run.isPresent() || job.getSpec().getTimeLimitMillis() != 0) {
-            ends.add(new End(now() + run.orElse(job.getSpec().getTimeLimitMillis()), job, false));
+            ends.add(new End(now() + run.orElse(job.getSpec().getTimeLimitMillis()), job, End.Cause.FINISHED));
         }
     }
 

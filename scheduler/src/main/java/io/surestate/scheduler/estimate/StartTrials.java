@@ -8,10 +8,16 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.gang.Bisection;
+import io.surestate.scheduler.jobclass.ClassRules;
+import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,13 +26,18 @@ import java.util.stream.Stream;
 
 /** Tests whether variants of a job would start now, by running passes on a copy of the queue. Not thread-safe. */
 public final class StartTrials {
-    /** Only this many of the other jobs are queued, besides those that hold the backfill reservations. */
+    /** Only this many of the first jobs are queued, as many that compete for the same nodes, and those that hold the backfill reservations. */
     private static final int OTHERS_MAX = 16;
 
     private final ClusterQueue queue;
     private final Map<String, Job> queued = new LinkedHashMap<>();
+    private final UsageTracker tracker = new UsageTracker(new DecayedUsage(1));
+    private final PreemptionObstacles obstacles = new PreemptionObstacles(tracker);
     private QueueSnapshot snapshot;
     private Map<String, Job> running;
+
+    /** Holds the uid of the job whose rivals are queued. */
+    private String tried = "";
 
     public StartTrials(QueueSnapshot snapshot) {
         this.snapshot = snapshot;
@@ -42,6 +53,7 @@ public final class StartTrials {
         }
         queued.values().forEach(this::forget);
         queued.clear();
+        tried = "";
         snapshot = next;
         queue.resume(next);
         Map<String, Job> before = running;
@@ -71,10 +83,49 @@ public final class StartTrials {
     }
 
     private void queueOthers() {
-        Stream.concat(
-                        snapshot.first().stream().limit(OTHERS_MAX).map(QueueSnapshot.Position::job),
-                        snapshot.reservations().all().stream().map(BackfillReservation::job))
-                .flatMap(job -> snapshot.state().job(job.getUid()).stream())
+        queue(Stream.concat(
+                snapshot.first().stream().limit(OTHERS_MAX).map(QueueSnapshot.Position::job),
+                snapshot.reservations().all().stream().map(BackfillReservation::job)));
+    }
+
+    /** The first jobs of the queue may all wait for other parts of the cluster. */
+    private void queueRivalsOf(Job job) {
+        if (snapshot.first().size() > OTHERS_MAX) {
+            BitSet nodes = eligibleNodes(job);
+            queue(snapshot.first().stream()
+                    .map(QueueSnapshot.Position::job)
+                    .filter(other -> !other.getUid().equals(job.getUid()) && nodes.intersects(eligibleNodes(other)))
+                    .limit(OTHERS_MAX)
+                    .filter(other -> !queued.containsKey(other.getUid())));
+        }
+    }
+
+    private BitSet eligibleNodes(Job job) {
+        return tracker()
+                .eligibleNodes()
+                .of(snapshot.state().accelerators().alternatives(JobFacts.needs(job.getSpec())));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A state is immutable.
+    private UsageTracker tracker() {
+        if (tracker.state() != snapshot.state()) {
+            tracker.follow(snapshot.state(), snapshot.now());
+        }
+        return tracker;
+    }
+
+    /** Returns why a job that does not fit makes no room by preemption, if it might be expected to. */
+    Optional<PreemptionObstacles.Obstacle> obstacle(Job job) {
+        if (snapshot.state().policy().tenant(job.getTenant()).isEmpty()
+                && !new ClassRules(snapshot.state()).preempts(job)) {
+            return Optional.empty();
+        }
+        tracker().setPreallocated(snapshot.preallocated());
+        return obstacles.of(job, snapshot.now());
+    }
+
+    private void queue(Stream<Job> jobs) {
+        jobs.flatMap(job -> snapshot.state().job(job.getUid()).stream())
                 .map(JobEntry::job)
                 .filter(JobGates::isSchedulable)
                 .forEach(job -> {
@@ -85,7 +136,19 @@ public final class StartTrials {
 
     boolean probeStart(Job job) {
         queued.put(job.getUid(), job);
+        if (!job.getUid().equals(tried)) {
+            tried = job.getUid();
+            queueRivalsOf(job);
+        }
         return queue.probeStart(job);
+    }
+
+    /** Advice is followed by cancelling the job and submitting it again, which makes it the youngest and begins its domain wait anew. */
+    private boolean probeStartAsNew(Job changed) {
+        Job.Builder again = changed.toBuilder().setCreatedMillis(snapshot.now()).clearElement();
+        again.getStatusBuilder().clearEligibleClusterMillis();
+        queue.withdraw(changed.getUid());
+        return probeStart(again.build());
     }
 
     /** Returns the queue after the last trial. */
@@ -106,11 +169,11 @@ public final class StartTrials {
         double bestSize = Double.MAX_VALUE;
         for (Relaxation relaxation : Relaxation.of(
                 snapshot.state(), job, queue.reservationsConcerning(job).without(job.getUid()))) {
-            OptionalInt step = probeStart(relaxation.job().apply(relaxation.steps()))
+            OptionalInt step = probeStartAsNew(relaxation.job().apply(relaxation.steps()))
                     ? Bisection.first(
                             1,
                             relaxation.steps() + 1,
-                            tried -> probeStart(relaxation.job().apply(tried)))
+                            next -> probeStartAsNew(relaxation.job().apply(next)))
                     : OptionalInt.empty();
             if (step.isPresent() && relaxation.size().applyAsDouble(step.getAsInt()) < bestSize) {
                 int found = step.getAsInt();

@@ -19,7 +19,9 @@ import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.ExceededBudgetReason;
 import io.surestate.scheduler.cluster.reason.Fragmentation;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
+import io.surestate.scheduler.cluster.reason.SliceReason;
 import io.surestate.scheduler.cluster.reason.UnitsReason;
+import io.surestate.scheduler.cluster.usage.EligibleNodes;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.scheduler.filter.NodeFilters;
@@ -31,6 +33,7 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PresentViews;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +83,21 @@ final class PlacementFailures {
         return diagnose(queued.detached(failure.limits().excluded()), failure).code();
     }
 
+    /** Returns the uids of the jobs ahead of it for which something is reserved that this job could use. */
+    List<String> ahead(PendingJobs.Entry queued, SearchFailure failure) {
+        if (!failure.limits().behindHead()) {
+            return List.of();
+        }
+        EligibleNodes eligible = tracker.eligibleNodes();
+        BitSet nodes = eligible.of(tracker.state()
+                .accelerators()
+                .alternatives(queued.requests().key.needs()));
+        return reservations
+                .of(failure.limits().behind())
+                .concerning(eligible.contains(nodes))
+                .uids();
+    }
+
     /** Returns why the job does not fit, or empty if something was released since its search, and it fits now. */
     Optional<String> text(PendingJobs.Entry queued, SearchFailure failure) {
         PendingJobs.Entry entry = queued.detached(failure.limits().excluded());
@@ -114,7 +132,7 @@ final class PlacementFailures {
         PendingGang gang = entry.gangOnAnyDomains(tracker);
         Optional<DomainAccount.Shortage> shortage = scheduler.shortage(gang, scope);
         WaitReason code = failure.is(WaitCode.WAIT_CODE_RESOURCES)
-                ? waits.classify(entry, failure.limits(), shortage)
+                ? waits.classify(entry, failure.limits(), !ahead(entry, failure).isEmpty(), shortage)
                 : failure.code();
         Optional<Fragmentation> fragmentation =
                 shortage.isEmpty() ? fragmentation(gang, scope, code) : Optional.empty();
@@ -178,7 +196,11 @@ final class PlacementFailures {
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
         unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
         Optional<ImexFilter> imex = tracker.imex().filterFor(tracker.state(), entry.job());
-        String misfit = scheduler.reason(gang, imex.map(scope::with).orElse(scope), shortage);
+        NodeScope open = imex.map(scope::with).orElse(scope);
+        String misfit = SliceReason.of(
+                gang.variants().get(0),
+                scheduler.reason(gang, open, shortage),
+                fewer -> scheduler.fits(fewer, gang.avoided().allowed(open)));
         return filtered
                 + imex.map(filter -> filter.reason() + "; on the other nodes, ").orElse("")
                 + Stream.of(

@@ -28,6 +28,7 @@ public final class ReasonCache {
 
     private final Map<Request, Answer<WaitReason>> codes = new ConcurrentHashMap<>();
     private final Map<Request, Answer<String>> texts = new ConcurrentHashMap<>();
+    private final Map<Request, Answer<List<String>>> heads = new ConcurrentHashMap<>();
 
     /** A fair lock lets a reader of one job in between the searches of a reader of thousands. */
     private final Lock searching = new ReentrantLock(true);
@@ -60,6 +61,12 @@ public final class ReasonCache {
     /** Returns why the job did not fit. If it fits by now, that is its previous text, or empty. */
     Optional<String> text(WaitRecords records, PendingJobs.Entry entry, SearchFailure failure) {
         return answer(texts, records, Request.of(entry, failure), search -> search.text(entry, failure));
+    }
+
+    /** Returns the uids of the jobs whose backfill reservations are in the job's way. */
+    List<String> ahead(WaitRecords records, PendingJobs.Entry entry, SearchFailure failure) {
+        return answer(heads, records, Request.of(entry, failure), search -> Optional.of(search.ahead(entry, failure)))
+                .orElseThrow();
     }
 
     private <T> Optional<T> answer(

@@ -42,9 +42,14 @@ final class WaitClassifier {
     /**
      * Classifies the failure of a job that would fit the empty cluster, and that no quota holds back.
      *
+     * @param behindHead whether something that it could use is reserved for a job ahead of it
      * @param shortage the budget or fabric pool that alone keeps it from fitting
      */
-    WaitReason classify(PendingJobs.Entry job, SearchFailure.Limits limits, Optional<DomainAccount.Shortage> shortage) {
+    WaitReason classify(
+            PendingJobs.Entry job,
+            SearchFailure.Limits limits,
+            boolean behindHead,
+            Optional<DomainAccount.Shortage> shortage) {
         List<Window> closed = limits.closed();
         Optional<WaitReason> amount = tracker.state().domains().isEmpty()
                 ? Optional.empty()
@@ -65,8 +70,8 @@ final class WaitClassifier {
                             : WaitCode.WAIT_CODE_NODES_UNAVAILABLE);
         }
         return filtered(gang, closed)
-                .orElseGet(() -> WaitReasons.of(
-                        limits.behindHead() ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
+                .orElseGet(
+                        () -> WaitReasons.of(behindHead ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
     }
 
     /** Returns whether the nodes that reach its paths could never hold the job, or it would fit now on the others. */

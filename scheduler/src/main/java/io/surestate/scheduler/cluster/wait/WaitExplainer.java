@@ -39,7 +39,7 @@ public final class WaitExplainer {
     private Optional<String> reason(PendingJobs.Entry entry) {
         return failure(entry)
                 .flatMap(failure -> cause(entry, failure)
-                        .map(cause -> domainWait(entry, failure) + cause + behindHead(entry.job(), failure)))
+                        .map(cause -> domainWait(entry, failure) + cause + behindHead(entry, failure)))
                 .map(text -> text
                         + records.blocked()
                                 .reason(entry.job())
@@ -62,11 +62,13 @@ public final class WaitExplainer {
                 : "";
     }
 
-    private String behindHead(Job job, SearchFailure failure) {
-        return records.searches().reservations().of(failure.limits().behind()).all().stream()
-                .filter(any -> failure.violation().isEmpty())
+    private String behindHead(PendingJobs.Entry entry, SearchFailure failure) {
+        if (failure.violation().isPresent() || !failure.limits().behindHead()) {
+            return "";
+        }
+        return records.searches().reservations().of(reasons.ahead(records, entry, failure)).all().stream()
                 .findFirst()
-                .map(other -> "; " + other.filterFor(job).reason() + ": " + other.describe())
+                .map(other -> "; " + other.filterFor(entry.job()).reason() + ": " + other.describe())
                 .orElse("");
     }
 
