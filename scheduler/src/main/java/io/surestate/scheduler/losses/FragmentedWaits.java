@@ -11,7 +11,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
@@ -71,8 +70,8 @@ final class FragmentedWaits {
             }
             rooms.stream()
                     .filter(Room::isFragmented)
-                    .flatMap(room -> room.advanceTo(from).stream())
-                    .min(Comparator.comparingLong(Demand.Wait::from))
+                    .flatMap(room -> room.waits.at(from).stream())
+                    .min(Comparator.comparingLong(Demand.Wait::since))
                     .ifPresent(wait -> found.add(new Demand.Wait(from, to, wait.job())));
         }
         return new Demand(found);
@@ -87,10 +86,10 @@ final class FragmentedWaits {
         }
     }
 
-    /** Counts the tasks of one need that fit, and holds the waits of its jobs with the oldest first. */
+    /** Counts the tasks of one need that fit, and holds the waits of its jobs. */
     private final class Room {
         private final DeviceNeed need;
-        private final Deque<Demand.Wait> waits = new ArrayDeque<>();
+        private final OldestWait waits = new OldestWait();
         private final int[] tasksByDomain;
         private long waitedMillis;
         private long fitting;
@@ -121,14 +120,6 @@ final class FragmentedWaits {
 
         boolean isFragmented() {
             return fitting < need.tasks() && freeInAll >= need.devices();
-        }
-
-        /** Drops the waits that have ended by this time, and returns the oldest that goes on. */
-        Optional<Demand.Wait> advanceTo(long time) {
-            while (!waits.isEmpty() && waits.getFirst().to() <= time) {
-                waits.removeFirst();
-            }
-            return Optional.ofNullable(waits.peekFirst()).filter(wait -> wait.from() <= time);
         }
     }
 }

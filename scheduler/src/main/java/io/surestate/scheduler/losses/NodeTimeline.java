@@ -50,6 +50,10 @@ public final class NodeTimeline {
         return domains;
     }
 
+    List<Use> uses() {
+        return uses;
+    }
+
     public boolean hasDevices() {
         return capacities.values().stream().anyMatch(capacity -> capacity.getDevicesMilli() > 0);
     }

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.losses;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
@@ -13,6 +14,8 @@ import io.surestate.scheduler.losses.LossAccounting.Window;
 import io.surestate.scheduler.losses.LossSink;
 import io.surestate.scheduler.losses.NodeTimeline;
 import io.surestate.scheduler.losses.Owner;
+import io.surestate.scheduler.losses.QuotaWaits;
+import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.server.subsystem.sums.AllocationUsages;
 import io.surestate.server.subsystem.sums.RecordWindows;
 import io.surestate.statemachine.StateView;
@@ -52,6 +55,9 @@ final class LossRecords {
     private final Map<String, NodeTimeline> nodes;
     private final Map<String, Holder> holders = new HashMap<>();
     private final List<Demand.Wait> waits = new ArrayList<>();
+    private final QuotaWaits quotas;
+    private final QuotaMeter meter;
+    private final Demand demand;
 
     /** These are the changes of the allocation that is being read, the last first. */
     private final List<Allocation> changes = new ArrayList<>();
@@ -75,11 +81,14 @@ final class LossRecords {
         this.window = window;
         this.budget = budget;
         this.causes = causes;
+        this.quotas = new QuotaWaits(new TenantTree(view.state().policy().tenants()));
+        this.meter = new QuotaMeter(view.state().meta().getAcceleratorsList());
         this.nodes = CapacityHistory.read(view, window.start(), timelines.nowMillis());
         if (nodes.values().stream().anyMatch(NodeTimeline::hasDevices)) {
             readJobs();
             readAllocations();
         }
+        this.demand = new Demand(quotas.mark(waits, nodes.values()));
     }
 
     /** Returns whether the window has more finished jobs than the budget. This reads only an index. */
@@ -105,7 +114,7 @@ final class LossRecords {
     }
 
     void divide(LossSink sink) {
-        LossAccounting.divide(nodes, new Demand(waits), window, sink);
+        LossAccounting.divide(nodes, demand, window, sink);
     }
 
     private void readJobs() {
@@ -122,6 +131,7 @@ final class LossRecords {
         JobTimeline timeline = timelines.of(job);
         Owner owner = JobTimelines.owner(job);
         Optional<DeviceNeed> need = DeviceNeed.of(job.getSpec());
+        quotas.add(owner, meter.atLeast(job.getSpec()));
         timeline.waits().forEach(wait -> waits.add(new Demand.Wait(wait[0], wait[1], owner, need)));
         return new Holder(owner, causes.apply(timeline));
     }
