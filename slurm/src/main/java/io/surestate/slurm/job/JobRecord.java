@@ -343,8 +343,11 @@ public final class JobRecord {
     }
 
     public long nodeCount() {
-        return SbatchJob.annotation(job, SbatchJob.TASKS).isPresent()
-                ? group().getCount()
+        if (SbatchJob.annotation(job, SbatchJob.TASKS).isPresent()) {
+            return group().getCount();
+        }
+        return state() == SlurmState.PENDING
+                ? FewestNodes.of(job.getSpec(), () -> cluster.hardware().values())
                 : Math.max(1, nodes().size());
     }
 
