@@ -63,7 +63,6 @@ class TrueReasonsTest {
         NodeSpec.Builder spec = NodeSpec.newBuilder().setMemoryBytes(1L << 30);
         spec.addNumaBuilder().addAllCoreIds(List.of(0, 1, 2, 3));
         spec.addDomainsBuilder().setLevel("rack").setName(name);
-        spec.addLabelsBuilder().setKey("in").setValue(name);
         IntStream.range(0, 8)
                 .forEach(ordinal -> spec.addDevicesBuilder()
                         .setOrdinal(ordinal)
@@ -184,11 +183,11 @@ class TrueReasonsTest {
         Envelope.Builder put = Envelope.newBuilder();
         put.getPutResourcesBuilder()
                 .addResourcesBuilder()
-                .setJobclass(JobClass.newBuilder().setName("small").addNodeSelector("in=a"));
+                .setJobclass(JobClass.newBuilder().setName("a").addNodes("a0"));
         cluster.cluster.apply(put);
         cluster.run(on("a0", job("t", "running", 1, 8, 0)));
         Job.Builder waits = job("t", "waits", 1, 8, 0);
-        waits.getSpecBuilder().setJobClass("small");
+        waits.getSpecBuilder().setJobClass("a").getGroupsBuilder(0).setJobClass("a");
 
         assertThat(runAndExplain(waits).getBindingConstraint()).isEqualTo("devices");
     }
