@@ -19,6 +19,7 @@ import io.surestate.bench.recovery.NodeLossTime;
 import io.surestate.bench.recovery.RestartTime;
 import io.surestate.bench.replay.ClusterPooling;
 import io.surestate.bench.replay.PowerThroughput;
+import io.surestate.bench.replay.Reclaim;
 import io.surestate.bench.replay.RegionWait;
 import io.surestate.bench.replay.StartAccuracy;
 import io.surestate.bench.scale.IdleCost;
@@ -26,6 +27,7 @@ import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
 import io.surestate.bench.service.ServiceReplay;
 import io.surestate.bench.state.PlanApplyBench;
+import io.surestate.bench.supernode.PartitionWaits;
 import io.surestate.bench.supernode.SupernodeBench;
 import io.surestate.client.SurestateException;
 import java.io.PrintWriter;
@@ -61,8 +63,10 @@ import picocli.CommandLine.Spec;
             ReplayYear.class,
             IdleCost.class,
             NodeLossTime.class,
+            PartitionWaits.class,
             PlacementMixes.class,
             PowerThroughput.class,
+            Reclaim.class,
             RegionWait.class,
             RestartTime.class,
             ScaleLoad.class,

@@ -123,6 +123,24 @@ class BenchmarksTest {
                 .contains("1 of 2 jobs waited; median wait 60 min; error: median 180 min", "factor of two 0 %");
     }
 
+    @Test
+    void everyClaimantReclaimsItsGpus() {
+        assertThat(run("Reclaim", "--nodes", "2")).isZero();
+
+        assertThat(out.toString())
+                .contains("singles | 16 of 16", "nodes | 16 of 16", "elastic | 16 of 16", "gang | 1 of 1");
+    }
+
+    @Test
+    void aPartitionWaitsBesideAnotherAsItDoesAlone() {
+        assertThat(run("PartitionWaits", "--partitions", "2", "--hours", "6")).isZero();
+
+        assertThat(out.toString().lines().skip(2))
+                .hasSize(2)
+                .allMatch(row -> row.matches("\\| . (\\| \\S+ h )\\1\\| \\+0\\.0% .*"))
+                .anyMatch(row -> !row.contains("0.00 h"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'', NAME: missing (expected: ",

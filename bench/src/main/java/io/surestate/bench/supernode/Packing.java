@@ -10,7 +10,7 @@ import java.util.List;
 final class Packing {
     private static final double HOUR_MILLIS = 3_600_000;
 
-    /** Lists the results. The first three are percentages, and the others are mean waits in hours. */
+    /** Lists the results. The first three are percentages, the waits are means in hours, and the loss is in accelerator hours. */
     enum Figure {
         OCCUPANCY("Occupancy", "%.1f%%"),
         OVER_NEEDED("On more racks than needed", "%.1f%%"),
@@ -18,7 +18,8 @@ final class Packing {
         SINGLE_WAIT("Wait of singles", "%.2f h"),
         GANG_WAIT("Of gangs", "%.2f h"),
         RACK_WAIT("Of rack-sized jobs", "%.2f h"),
-        LARGE_WAIT("Of larger jobs", "%.2f h");
+        LARGE_WAIT("Of larger jobs", "%.2f h"),
+        LOST("Lost to preemption", "%.0f h");
 
         final String heading;
         final String format;
@@ -36,6 +37,7 @@ final class Packing {
     private final List<Entry> measured = new ArrayList<>();
     private long nowMillis;
     private long usedMillis;
+    private double lostMillis;
     private int used;
     private int waiting;
     private int gangStarts;
@@ -51,6 +53,11 @@ final class Packing {
     void elapse(long millis) {
         nowMillis += millis;
         usedMillis += used * Math.max(0, Math.min(millis, nowMillis - fromMillis));
+    }
+
+    /** Counts accelerator time that a preemption has cost. */
+    void lose(double millis) {
+        lostMillis += nowMillis >= fromMillis ? millis : 0;
     }
 
     void setDown(int node, boolean isDown) {
@@ -81,10 +88,12 @@ final class Packing {
             case GANG_WAIT -> meanWait(Kind.GANGS);
             case RACK_WAIT -> meanWait(List.of(Kind.RACK));
             case LARGE_WAIT -> meanWait(List.of(Kind.LARGE));
+            case LOST -> lostMillis / HOUR_MILLIS;
         };
     }
 
-    private double meanWait(List<Kind> kinds) {
+    /** Returns the mean wait of these kinds of jobs in hours. */
+    double meanWait(List<Kind> kinds) {
         return measured.stream()
                 .filter(entry -> kinds.contains(entry.job.kind()))
                 .mapToDouble(entry -> entry.waitedMillis() / HOUR_MILLIS)
@@ -137,6 +146,12 @@ final class Packing {
             earlierWaitsMillis = waitedMillis();
             queued = false;
             waiting -= job.accelerators();
+            occupy(job.perNode());
+        }
+
+        void resize(List<String> names) {
+            stop();
+            nodes = names.stream().mapToInt(Racks::number).toArray();
             occupy(job.perNode());
         }
 

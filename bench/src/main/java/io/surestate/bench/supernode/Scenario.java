@@ -10,4 +10,10 @@ import java.util.List;
  * @param failureDays is the mean time between the failures of one node, or 0 if none fails
  * @param rules are the cluster's settings, classes and other objects
  */
-record Scenario(Racks racks, boolean saturated, TimeLimits limits, int failureDays, List<ConfigResource> rules) {}
+record Scenario(
+        Racks racks,
+        boolean saturated,
+        TimeLimits limits,
+        int failureDays,
+        Tenants tenants,
+        List<ConfigResource> rules) {}

@@ -75,6 +75,27 @@ public final class SupernodeBench implements Runnable {
     private List<Integer> failures = List.of(0);
 
     @Option(
+            names = "--tenants",
+            paramLabel = "N",
+            converter = IntegerArgument.NotNegative.class,
+            description =
+                    "Tenants with equal guarantees, of which each job gets one at random. Default: 0, no guarantee.")
+    private int tenants;
+
+    @Option(
+            names = "--checkpoints",
+            split = ",",
+            paramLabel = "MINUTES",
+            converter = IntegerArgument.NotNegative.class,
+            description = "Time between the checkpoints of a job. Default: 0, none.")
+    private List<Integer> checkpoints = List.of(0);
+
+    @Option(
+            names = "--elastic",
+            description = "Let the gangs that are recognized as training run on half of their nodes.")
+    private boolean elastic;
+
+    @Option(
             names = "--apply",
             paramLabel = "YAML",
             description = "Queue settings or other objects, as for ssctl apply. Repeat it to compare them; '' is none.")
@@ -120,7 +141,9 @@ public final class SupernodeBench implements Runnable {
 
     /** What was possible for a gang depends on the order of starts, which squeue does not show. */
     private Stream<Figure> figures() {
-        return Stream.of(Figure.values()).filter(figure -> !sbatch || figure != Figure.OVER_POSSIBLE);
+        return Stream.of(Figure.values())
+                .filter(figure -> !sbatch || figure != Figure.OVER_POSSIBLE)
+                .filter(figure -> tenants > 0 || figure != Figure.LOST);
     }
 
     private Packing play(Row row, long seed) {
@@ -145,7 +168,9 @@ public final class SupernodeBench implements Runnable {
         try {
             for (String cluster : clusters) {
                 for (String load : loads) {
-                    addRows(rows, Racks.parse(cluster), load);
+                    for (int minutes : checkpoints) {
+                        addRows(rows, Racks.parse(cluster), load, new Tenants(tenants, 60_000L * minutes, elastic));
+                    }
                 }
             }
         } catch (IOException unreadable) {
@@ -157,7 +182,7 @@ public final class SupernodeBench implements Runnable {
         return rows;
     }
 
-    private void addRows(List<Row> rows, Racks racks, String load) throws IOException {
+    private void addRows(List<Row> rows, Racks racks, String load, Tenants owners) throws IOException {
         boolean saturated = load.equals(SATURATED);
         if (!saturated && !load.matches("[1-9][0-9]?|100")) {
             throw new IllegalArgumentException(Names.message("--load", load, "1 to 100, or " + SATURATED));
@@ -171,8 +196,11 @@ public final class SupernodeBench implements Runnable {
                                     ? ""
                                     : ", limits " + limit.name().toLowerCase(Locale.ROOT))
                             + (days == 0 ? "" : ", failures " + days + "d")
+                            + (owners.checkpointMillis() == 0
+                                    ? ""
+                                    : ", checkpoints " + owners.checkpointMillis() / 60_000 + "m")
                             + (yaml.isEmpty() ? "" : ", " + yaml.replace('\n', ' '));
-                    rows.add(new Row(name, new Scenario(racks, saturated, limit, days, objects(yaml)), mix));
+                    rows.add(new Row(name, new Scenario(racks, saturated, limit, days, owners, objects(yaml)), mix));
                 }
             }
         }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SupernodeBenchTest {
@@ -56,6 +58,58 @@ class SupernodeBenchTest {
         assertThat(packing.get(Figure.OVER_NEEDED)).isNaN();
     }
 
+    @Test
+    void aPreemptionCostsTheUnsavedWorkAndARestartAtEachChangeOfSize() {
+        long restart = RemainingWork.RESTART_MILLIS;
+        RemainingWork work = new RemainingWork(new MixJob(Kind.TRAINING, 2, 4, 0, 4 * HOUR));
+        work.start(0, 2);
+        work.save(HOUR);
+        work.preempt(2 * HOUR);
+        assertThat(work.takeLoss()).isEqualTo(8.0 * HOUR);
+
+        work.start(3 * HOUR, 2);
+        assertThat(work.endMillis()).isEqualTo(6 * HOUR + restart);
+        work.resize(4 * HOUR + restart, 1);
+        assertThat(work.endMillis()).isEqualTo(8 * HOUR + 2 * restart);
+        work.stop(work.endMillis());
+        assertThat(work.takeLoss()).isEqualTo(8.0 * restart + 4.0 * restart);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 252", "60, 36"})
+    void aBorrowerLosesItsWorkSinceTheLastCheckpoint(long checkpointMinutes, double lostHours) {
+        // Each gang takes one of two racks, and this seed gives only the third to the second tenant.
+        MixJob gang = new MixJob(Kind.RACK, 18, 4, 18, 5 * HOUR);
+        Iterator<Mix.Arrival> arrivals = List.of(
+                        new Mix.Arrival(0, gang),
+                        new Mix.Arrival(0, gang),
+                        new Mix.Arrival(7 * HOUR / 2, gang),
+                        new Mix.Arrival(Long.MAX_VALUE, gang))
+                .iterator();
+        Mix mix = new Mix() {
+            @Override
+            public Arrival next() {
+                return arrivals.next();
+            }
+
+            @Override
+            public long warmUpMillis() {
+                return 0;
+            }
+
+            @Override
+            public long endMillis() {
+                return 4 * HOUR;
+            }
+        };
+        Tenants tenants = new Tenants(2, checkpointMinutes * 60_000, false);
+        Scenario scenario = new Scenario(TWO, false, TimeLimits.EXACT, 0, tenants, List.of());
+
+        Packing run = new VirtualRun(scenario, mix, 3).play(mix.endMillis());
+
+        assertThat(run.get(Figure.LOST)).isEqualTo(lostHours);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"4xnvl72", "16xcloudmatrix384"})
     void theSyntheticMixHasItsLoadAndShares(String cluster) {
@@ -85,7 +139,8 @@ class SupernodeBenchTest {
         List<Packing> runs = new ArrayList<>();
         for (int failureDays : List.of(0, 5)) {
             Mix mix = new TraceMix(TraceMix.read(file, TWO), TWO, 0.5, 1);
-            runs.add(new VirtualRun(new Scenario(TWO, false, TimeLimits.NONE, failureDays, List.of()), mix, 1)
+            runs.add(new VirtualRun(
+                            new Scenario(TWO, false, TimeLimits.NONE, failureDays, Tenants.NONE, List.of()), mix, 1)
                     .play(26 * HOUR));
         }
 
