@@ -104,6 +104,19 @@ class ReclaimTest extends RackFixture {
     }
 
     @Test
+    void aGangThatSavesItsStateLosesOnlyItsRestart() {
+        cluster.nodes(2, "h", 4);
+        guarantee("t", 4);
+        Job.Builder saving = job("guest", "saving", 1, 4, 0);
+        saving.getSpecBuilder().getSavesStateBuilder();
+        cluster.run(saving);
+        cluster.pass(HOUR);
+        fill("guest", 1, 4);
+        cluster.run(job("t", "claim", 1, 4, 0));
+        assertThat(victims()).containsExactly("saving");
+    }
+
+    @Test
     void twoGangsShrinkBeforeOneStops() {
         cluster.nodes(8, "h", 4);
         guarantee("t", 16);

@@ -80,7 +80,10 @@ final class SimClient {
 
     /** Calls back with the job if it was accepted. */
     void submit(Job job, Consumer<Job> then) {
-        String tenant = Authorizer.DEFAULT_TENANT;
+        submit(Authorizer.DEFAULT_TENANT, job, then);
+    }
+
+    void submit(String tenant, Job job, Consumer<Job> then) {
         Job valid = SimClasses.admitted(JobAdmission.admit(job, tenant, Roles.ANONYMOUS));
         Job admitted = world.leader()
                 .filter(any -> world.settings().has(SimFeature.CLASS_LIMITS)

@@ -41,5 +41,7 @@ public enum SimFeature {
     /** The jobs that {@link #RERUNS} forbids a second start also ignore cordons. */
     IGNORED_CORDONS,
     /** An elastic gang has a slice in each domain of {@link #IMEX_CHANNELS}, and loses nodes to drains. The wait for a domain is limited. */
-    ELASTIC_SLICES
+    ELASTIC_SLICES,
+    /** A second tenant reclaims a changing guarantee for elastic gangs, after a minimum run time. */
+    GUARANTEES
 }

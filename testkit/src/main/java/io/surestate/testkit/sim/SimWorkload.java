@@ -29,6 +29,9 @@ final class SimWorkload {
         if (settings.has(SimFeature.ELASTIC_SLICES)) {
             new SimElasticSlices(world).begin();
         }
+        if (settings.has(SimFeature.GUARANTEES)) {
+            new SimGuarantees(world).begin();
+        }
         for (int i = 0; i < settings.jobs(); i++) {
             Job job = vary(plain(i));
             if (settings.has(SimFeature.ELASTIC_GANGS)) {

@@ -68,7 +68,11 @@ final class SimWorld {
             watchers.add(new SimWatcher(
                     "watcher" + i,
                     this,
-                    i % 2 == 0 ? filter.setTenant(Authorizer.DEFAULT_TENANT).build() : filter.build()));
+                    // The check of a watch counts the events of all tenants, so it cannot follow a filter once there
+                    // are two.
+                    i % 2 == 0 && !settings.has(SimFeature.GUARANTEES)
+                            ? filter.setTenant(Authorizer.DEFAULT_TENANT).build()
+                            : filter.build()));
         }
     }
 

@@ -167,6 +167,18 @@ class SwarmTest {
         assertReached(UnaryOperator.identity(), "failure-after-preemption");
     }
 
+    @Test
+    @Tag("simulation")
+    void gangsReclaimTheirGuaranteeToGrow() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, Integer.getInteger("guaranteeSeeds", 8))
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(SimFeature.GUARANTEES, SimFeature.ELASTIC_GANGS, SimFeature.ARRAYS, SimFeature.STALLS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+        assertThat(seen).contains("min-run-time", "nominated-growth");
+    }
+
     /** Runs seeds with elastic slices until each of these cases has occurred. */
     private void assertReached(UnaryOperator<SimSettings> variant, String... cases) {
         Set<String> missing = new TreeSet<>(Set.of(cases));

@@ -23,6 +23,7 @@ import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
@@ -36,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -215,9 +217,15 @@ public final class BackfillPlanner {
             PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
         PendingGang gang = job.gang(tracker).smallest();
         DefaultScheduler scheduler = future(tentative).scheduler;
+        Predicate<String> eligible =
+                tracker.eligibleNodes().contains(job.requests().nodes(tracker));
         IntFunction<PlacementView> viewAfter = count -> {
             List<Allocation> ended = new ArrayList<>();
             ends.subList(0, count).forEach(end -> ended.addAll(end.get()));
+            // An end in another part of the cluster matters only if it frees something that the parts share.
+            ended.removeIf(one -> !eligible.test(one.getNode())
+                    && !ConsumableTable.in(one)
+                    && tracker.state().domains().isEmpty());
             return views.after(ended);
         };
         IntFunction<Set<String>> nodesAfter = count -> nodes(scheduler, viewAfter.apply(count), gang, scope);
@@ -225,7 +233,7 @@ public final class BackfillPlanner {
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
         IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
         OptionalInt needed = Bisection.first(
-                Math.max(over, views.fewestEnds(gang, ends)),
+                Math.max(over, views.fewestEnds(gang, ends, views.positionsOf(eligible))),
                 ends.size() + 1,
                 count -> !cachedProbe.apply(count).isEmpty());
         if (needed.isEmpty()) {

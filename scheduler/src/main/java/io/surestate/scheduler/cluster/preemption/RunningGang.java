@@ -57,7 +57,14 @@ final class RunningGang {
         long saved = Math.max(
                 JobFacts.startedAt(job), job.getStatus().getCheckpoint().getCommittedMillis());
         this.restart = size * Math.max(1, JobFacts.restartMillis(job.getSpec()));
-        this.lostWork = size * Math.max(0, now - saved);
+        this.lostWork = savesWhenStopped(job) ? 0 : size * Math.max(0, now - saved);
+    }
+
+    /** A gang with a checkpoint signal counts only once it has shown that it writes checkpoints. */
+    private static boolean savesWhenStopped(Job job) {
+        return job.getSpec().hasSavesState()
+                || (job.getSpec().getCheckpoint().getSignalValue() != 0
+                        && job.getStatus().getCheckpoint().getCommittedMillis() != 0);
     }
 
     static boolean isStoppable(Job job) {
