@@ -42,6 +42,7 @@ final class PassReservations {
     /** Holds the nodes of the parts that have a head. */
     private final BitSet closed = new BitSet();
 
+    private final Set<String> tried = new LinkedHashSet<>();
     private final List<ReservedQuota> reservedQuota = new ArrayList<>();
     private long quotaKey;
 
@@ -84,6 +85,11 @@ final class PassReservations {
     /** Returns whether these jobs may still get a reservation, since they share no node with a head. */
     boolean mayReserve(RequestClass requests) {
         return made.isEmpty() || !closed.intersects(requests.nodes(tracker));
+    }
+
+    /** Returns whether the pass has neither tried to reserve for this job, nor found another head of its part. */
+    boolean isUndecided(PendingJobs.Entry entry) {
+        return !tried.contains(entry.job().getUid()) && mayReserve(entry.requests());
     }
 
     /** Returns whether all nodes of these jobs are in parts that have a head. */
@@ -168,6 +174,7 @@ final class PassReservations {
 
     /** Reserves what a job lacked when its search failed, and returns whether that makes it the head of its part. */
     boolean reserve(PendingJobs.Entry entry, SearchFailure failure, List<PlannedGang> planned, boolean tentative) {
+        tried.add(entry.job().getUid());
         if (failure.violation().isPresent()) {
             overQuota(entry, failure.violation().get());
             return false;

@@ -32,6 +32,8 @@ final class Preemptions {
     /** Holds the priority of each running job. */
     private final Map<String, Integer> priorities = new LinkedHashMap<>();
 
+    private Object kept = List.of();
+
     /** Knows when one of the phases has its next turn. */
     private final class Turns {
         boolean wanted;
@@ -42,11 +44,11 @@ final class Preemptions {
         }
 
         void want(long now) {
- nextAt = wanted ? nextAt : Math.max(nextAt, now);
- wanted = true;
- }
+            nextAt = wanted ? nextAt : Math.max(nextAt, now);
+            wanted = true;
+        }
 
- List<GangPlacement> taken(Preemptor.Turn turn, long now) {
+        List<GangPlacement> taken(Preemptor.Turn turn, long now) {
             growth.delays().preempting(tracker.state(), turn.gangs(), now);
             wanted = !turn.gangs().isEmpty() || turn.unfinished();
             nextAt = now + (turn.gangs().isEmpty() ? INTERVAL_MILLIS : 0);
@@ -80,7 +82,9 @@ final class Preemptions {
     /** Notes a change after which a preemption may be possible. */
     void reconsider(long now) {
         boolean hasTenants = !tracker.tree().created().isEmpty();
-        if (hasTenants || tracker.rules().hasPreemption() || !tracker.state().policy().reservations().isEmpty()) {
+        if (hasTenants
+                || tracker.rules().hasPreemption()
+                || !tracker.state().policy().reservations().isEmpty()) {
             forStarts.want(now);
         }
         if (hasTenants && !tracker.state().growing().isEmpty()) {
@@ -88,7 +92,7 @@ final class Preemptions {
         }
     }
 
-/** Returns when the next turn is, or {@link Long#MAX_VALUE} if none is wanted. */
+    /** Returns when the next turn is, or {@link Long#MAX_VALUE} if none is wanted. */
     long dueMillis() {
         long until = preemptor.protectedUntil();
         return Math.min(
@@ -96,7 +100,13 @@ final class Preemptions {
                 until == Long.MAX_VALUE ? until : until - tracker.state().meta().getWallOffsetMillis());
     }
 
+    /** A pass may have moved a reservation although nothing else has changed, which is a cause for a turn too. */
     boolean isDue(Phase.Input input) {
+        Object now = input.open().kept();
+        if (!now.equals(kept)) {
+            kept = now;
+            reconsider(input.clusterMillis());
+        }
         return forStarts.dueMillis() <= input.clusterMillis();
     }
 
@@ -106,13 +116,13 @@ final class Preemptions {
     }
 
     /** Takes a turn before the pass. Another one follows, since only the pass shows which new jobs are blocked. */
- List<GangPlacement> preemptEarly(Phase.Input input) {
-   List<GangPlacement> gangs = preempt(input);
-   forStarts.wanted = true;
-   return gangs;
- }
+    List<GangPlacement> preemptEarly(Phase.Input input) {
+        List<GangPlacement> gangs = preempt(input);
+        forStarts.wanted = true;
+        return gangs;
+    }
 
- List<GangPlacement> preempt(Phase.Input input) {
+    List<GangPlacement> preempt(Phase.Input input) {
         List<GangPlacement> cleared = preemptor.clearReservedNodes(input.calendar());
         return forStarts.taken(
                 cleared.isEmpty()

@@ -124,7 +124,7 @@ final class Starts {
             reservations.all().stream()
                     .filter(old -> parts.pending()
                             .named(old.job().getUid())
-                            .filter(job -> reserved.mayReserve(job.requests()))
+                            .filter(reserved::isUndecided)
                             .isPresent())
                     .filter(old -> uncommitted.stream()
                             .noneMatch(gang -> gang.placement()

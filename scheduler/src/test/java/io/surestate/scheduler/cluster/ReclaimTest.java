@@ -117,6 +117,26 @@ class ReclaimTest extends RackFixture {
     }
 
     @Test
+    void aGuaranteeOfGpusCoversAGangWhoseLauncherHasNone() {
+        cluster.nodes(2, "h", 4);
+        guarantee("t", 8);
+        guarantee("late", 4);
+        fill("guest", 2, 4);
+        Job.Builder mixed = gang(2);
+        mixed.getSpecBuilder()
+                .addGroupsBuilder()
+                .setName("launcher")
+                .setCount(1)
+                .addCommand("run")
+                .getResourcesBuilder()
+                .setCpuMillicores(1_000);
+        cluster.run(mixed);
+        cluster.run(job("late", "claim", 1, 4, 0));
+        cluster.pass(MINUTE);
+        assertThat(cluster.runningNames()).containsExactly("gang");
+    }
+
+    @Test
     void twoGangsShrinkBeforeOneStops() {
         cluster.nodes(8, "h", 4);
         guarantee("t", 16);

@@ -42,6 +42,7 @@ public final class HeadReservations {
      * @param nodes those that its job could ever use
      * @param draining the open-ended reservation that it is or contains
      * @param validUntil the first predicted end on which it relies
+     * @param wakeAt when a pass is due, because an end on which it relies should have come
      */
     private record Held(
             BackfillReservation reservation,
@@ -49,7 +50,8 @@ public final class HeadReservations {
             Optional<BackfillReservation> draining,
             long atRelease,
             boolean tentative,
-            long validUntil) {}
+            long validUntil,
+            long wakeAt) {}
 
     private record Searches(BitSet nodes, boolean old) {}
 
@@ -92,7 +94,7 @@ public final class HeadReservations {
                             .accelerators()
                             .alternatives(JobFacts.needs(one.job().getSpec())));
             held.add(new Held(
-                    one, nodes, Optional.of(one).filter(any -> one.start().isEmpty()), -1, false, 0));
+                    one, nodes, Optional.of(one).filter(any -> one.start().isEmpty()), -1, false, 0, 0));
         }
     }
 
@@ -111,6 +113,7 @@ public final class HeadReservations {
                 && started.isEmpty()
                 && own.get().tentative() == tentative
                 && now < own.get().validUntil()) {
+            wakeAt = Math.min(wakeAt, own.get().wakeAt() > now ? own.get().wakeAt() : Long.MAX_VALUE);
             return own.map(Held::reservation);
         }
         timedValidUntil = Long.MAX_VALUE;
@@ -129,7 +132,8 @@ public final class HeadReservations {
             BitSet nodes = job.requests().nodes(tracker);
             held.removeIf(one -> one.nodes().intersects(nodes)
                     || tracker.state().job(one.reservation().job().getUid()).isEmpty());
-            held.add(new Held(found.get(), nodes, openEnded, tracker.releaseCount(), tentative, timedValidUntil));
+            held.add(new Held(
+                    found.get(), nodes, openEnded, tracker.releaseCount(), tentative, timedValidUntil, wakeAt));
         }
         return found;
     }

@@ -60,19 +60,28 @@ public record OpenNodes(
     }
 
     /**
-     * Returns what is open to a job that preempts, which passes the queued jobs of a lower priority, and those of other tenants that
-     * have an equal one.
+     * Returns what is open to a job that preempts, which passes the queued jobs of a lower priority.
      *
      * @param level the depth of the tenant whose guarantee covers the job, or 0. It overrides what is kept for jobs outside that tenant
      */
     public OpenNodes forPreemptionBy(Job job, int level) {
         ClassRules rules = tracker.rules();
-        return keptFor(holder -> holder.getTenant().equals(job.getTenant())
-                ? rules.priority(holder) >= rules.priority(job)
-                : rules.priority(holder) > rules.priority(job) && level <= tracker.tree().commonDepth(job.getTenant(), holder.getTenant()));
+        return keptFor(holder -> rules.priority(holder) >= rules.priority(job)
+                && (holder.getTenant().equals(job.getTenant())
+                        || level <= tracker.tree().commonDepth(job.getTenant(), holder.getTenant())));
     }
 
-private OpenNodes keptFor(Predicate<Job> holders) {
+    /** Returns what is equal as long as the same things are kept for the same queued jobs. */
+    public Object kept() {
+        return List.of(
+                reservations.all().stream()
+                        .map(one -> List.of(one.job().getUid(), one.reserved()))
+                        .toList(),
+                quota.stream().map(one -> one.job().getUid()).toList(),
+                awaited.stream().map(one -> one.job().getUid()).toList());
+    }
+
+    private OpenNodes keptFor(Predicate<Job> holders) {
         return new OpenNodes(
                 tracker,
                 calendar,

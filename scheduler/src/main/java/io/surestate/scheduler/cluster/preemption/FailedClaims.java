@@ -17,7 +17,7 @@ final class FailedClaims {
 
     private final UsageTracker tracker;
     private final Map<Object, Failure> byClaimant = new LinkedHashMap<>();
-    private long roundStartedAtRelease;
+
     private Object reserved = List.of();
     private int failures;
     private boolean unfinished;
@@ -37,8 +37,8 @@ final class FailedClaims {
                     Math.min(failure.atRelease(), tracker.releaseCount() - 1), failure.priority(), failure.limit()));
         }
         if (!isSpent()) {
-            roundStartedAtRelease = tracker.releaseCount();
-            byClaimant.values().removeIf(failure -> failure.atRelease() < roundStartedAtRelease);
+            // The last round is complete.
+            byClaimant.values().removeIf(failure -> failure.atRelease() < tracker.releaseCount());
         }
         failures = 0;
         unfinished = false;

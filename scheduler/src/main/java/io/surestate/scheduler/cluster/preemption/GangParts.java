@@ -42,7 +42,11 @@ final class GangParts {
     }
 
     /** @param slice its number in the group, or for a spare that of the slice with which it leaves; -1 if there is none */
-    record Part(Role role, String group, int slice, List<Allocation> allocations) {}
+    record Part(Role role, String group, int slice, List<Allocation> allocations) {
+        boolean isOfMinimum() {
+            return role == Role.CORE || role == Role.MINIMUM;
+        }
+    }
 
     private final List<Allocation> all;
     private final List<Part> parts = new ArrayList<>();
@@ -72,7 +76,7 @@ final class GangParts {
                             List.of(spare))));
         }
         parts.add(new Part(Role.CORE, "", -1, core));
-        
+
         parts.sort(Comparator.comparing(Part::role));
     }
 
@@ -97,7 +101,7 @@ final class GangParts {
         int margin = tasks.size() - GroupSize.min(group);
         margins.put(group.getName(), margin);
         int first = nodes.firstKey() / size;
- int at = parts.size();
+        int at = parts.size();
         for (int number : ShrinkOrder.of(state, group, nodes)) {
             List<Allocation> slice = slices.getOrDefault(number, List.of());
             margin -= slice.size();

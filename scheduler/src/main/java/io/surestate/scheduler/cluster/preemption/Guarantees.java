@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +31,8 @@ final class Guarantees {
     /** Maps each tenant that is beyond its guarantee to the last place at which it was not. */
     private final Map<String, String> boundaries = new TreeMap<>();
 
-    private record Place(String seniority, UsageTracker.Counted held) {}
+    /** @param besideDevices whether it belongs to the minimum size of a gang that has devices */
+    private record Place(String seniority, UsageTracker.Counted held, boolean besideDevices) {}
 
     /** @param divided gives the parts of a job that has more than one */
     Guarantees(TenantTree tree, List<UsageTracker.Counted> allocations, Function<String, Optional<GangParts>> divided) {
@@ -44,7 +46,7 @@ final class Guarantees {
             Allocation allocation = place.held().allocation();
             levels.put(
                     allocation.getId(),
-                    level(older, allocation.getTenant(), place.held().amounts()));
+                    level(older, allocation.getTenant(), place.held().amounts(), place.besideDevices()));
             for (TenantTree.Member member : tree.ancestry(allocation.getTenant())) {
                 member.guaranteed().forEach((resource, amount) -> {
                     if (older.total(member.name()).clamped(resource) < amount
@@ -60,45 +62,58 @@ final class Guarantees {
     /** A task that moves has two allocations for a while, and counts once. */
     private static List<Place> places(
             List<UsageTracker.Counted> allocations, Function<String, Optional<GangParts>> divided) {
-        Map<String, Place> bySeniority = new TreeMap<>();
-        for (UsageTracker.Counted one : allocations) {
-            bySeniority.computeIfAbsent(
-                    AllocationStates.seniority(one.allocation()), seniority -> new Place(seniority, one));
-        }
-        Map<String, List<Place>> byJob = new LinkedHashMap<>();
+        Map<String, UsageTracker.Counted> bySeniority = new TreeMap<>();
+        allocations.forEach(one -> bySeniority.putIfAbsent(AllocationStates.seniority(one.allocation()), one));
+        Map<String, List<UsageTracker.Counted>> byJob = new LinkedHashMap<>();
         bySeniority
                 .values()
-                .forEach(place -> byJob.computeIfAbsent(
-                                place.held().allocation().getTask().getJobUid(), first -> new ArrayList<>())
-                        .add(place));
+                .forEach(
+                        one -> byJob.computeIfAbsent(one.allocation().getTask().getJobUid(), first -> new ArrayList<>())
+                                .add(one));
         List<Place> places = new ArrayList<>();
-        byJob.forEach((uid, own) -> places.addAll(
-                divided.apply(uid).map(parts -> byImportance(own, parts)).orElse(own)));
+        byJob.forEach((uid, own) -> places.addAll(places(own, divided.apply(uid))));
         places.sort(Comparator.comparing(Place::seniority));
         return places;
     }
 
-    private static List<Place> byImportance(List<Place> own, GangParts parts) {
-        Map<String, Place> left = new LinkedHashMap<>();
-        own.forEach(place -> left.put(place.held().allocation().getId(), place));
+    /** @param own are the allocations of one job, oldest first */
+    private static List<Place> places(List<UsageTracker.Counted> own, Optional<GangParts> parts) {
+        boolean hasDevices = own.size() > 1
+                && own.stream().anyMatch(one -> one.allocation().getClaim().getDevicesCount() > 0);
+        IntFunction<String> seniority =
+                at -> AllocationStates.seniority(own.get(at).allocation());
+        Map<String, UsageTracker.Counted> left = new LinkedHashMap<>();
+        own.forEach(one -> left.put(one.allocation().getId(), one));
         List<Place> places = new ArrayList<>();
-        for (GangParts.Part part : parts.byImportance()) {
-            boolean minimum = part.role().compareTo(GangParts.Role.MINIMUM) <= 0;
+        for (GangParts.Part part : parts.map(GangParts::byImportance).orElse(List.of())) {
             for (Allocation allocation : part.allocations()) {
-                Place place = left.remove(allocation.getId());
-                if (place != null) {
-                    places.add(new Place(own.get(minimum ? 0 : places.size()).seniority(), place.held()));
+                UsageTracker.Counted held = left.remove(allocation.getId());
+                if (held != null) {
+                    places.add(new Place(
+                            seniority.apply(part.isOfMinimum() ? 0 : places.size()),
+                            held,
+                            hasDevices && part.isOfMinimum()));
                 }
             }
         }
         left.values()
-                .forEach(place -> places.add(new Place(own.get(places.size()).seniority(), place.held())));
+                .forEach(held ->
+                        places.add(new Place(seniority.apply(places.size()), held, hasDevices && parts.isEmpty())));
         return places;
     }
 
-    /** Returns the level of a further task. One that reserves nothing does not lower the level of its gang. */
-    static int level(TenantUsage others, String tenant, Quantities task) {
-        return task.isZero() ? others.tree().ancestry(tenant).size() : others.guaranteeLevel(tenant, task);
+    /**
+     * Returns the level of a further task. One that reserves nothing does not lower the level of its gang.
+     *
+     * @param besideDevices whether it belongs to the minimum size of a gang with devices. The guarantee then need not name its cores
+     */
+    static int level(TenantUsage others, String tenant, Quantities task, boolean besideDevices) {
+        if (task.isZero()) {
+            return others.tree().ancestry(tenant).size();
+        }
+        return besideDevices && task.devices().signum() == 0
+                ? others.levelsWithRoom(tenant, task).stream().findFirst().orElse(0)
+                : others.guaranteeLevel(tenant, task);
     }
 
     /** Returns the depth of the deepest tenant whose guarantee covers all of these allocations, or 0. */

@@ -1,9 +1,12 @@
 package io.surestate.scheduler.cluster.preemption;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.JobClasses;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantTree;
@@ -131,9 +134,11 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
         }
         List<TenantTree.Member> ancestry = tracker.tree().ancestry(job.getTenant());
         return victims.of(gang).stream()
-                .filter(one -> one.level > level && !one.held.amounts().isZero())
+                .filter(one -> Math.min(one.level, gang.level) > level
+                        && !one.held.amounts().isZero())
                 .allMatch(one -> {
-                    TenantTree.Member member = ancestry.get(Math.min(one.level, ancestry.size()) - 1);
+                    TenantTree.Member member =
+                            ancestry.get(Math.min(Math.min(one.level, gang.level), ancestry.size()) - 1);
                     return one.held.amounts().resources().stream()
                             .anyMatch(resource -> usage.total(member.name()).clamped(resource)
                                     >= member.guaranteed().getOrDefault(resource, Long.MAX_VALUE));
@@ -151,12 +156,21 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
                     .of(
                             tasks.get(count).getClaim(),
                             tracker.spec(tasks.get(count).getNode()));
-            if (Guarantees.level(usage, job.getTenant(), task) < level) {
+            if (Guarantees.level(usage, job.getTenant(), task, isBesideDevices(tasks.get(count))) < level) {
                 return count;
             }
             usage.add(job.getTenant(), task);
         }
         return tasks.size();
+    }
+
+    private boolean isBesideDevices(Placement task) {
+        List<TaskGroup> groups = job.getSpec().getGroupsList();
+        return job.getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING
+                && groups.stream().anyMatch(group -> group.getResources().getDevicesCount() > 0)
+                && groups.stream()
+                        .anyMatch(group ->
+                                group.getName().equals(task.getGroup()) && task.getIndex() < GroupSize.min(group));
     }
 
     /** Narrows a scope to the guaranteed device classes, if only some classes of the requested devices are guaranteed. */

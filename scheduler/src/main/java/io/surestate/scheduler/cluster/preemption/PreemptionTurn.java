@@ -67,12 +67,7 @@ final class PreemptionTurn implements QueueVisitor {
         this.planning = planning;
         this.blocked = blocked;
         this.shares = tracker.fairShare(open.calendar().now());
-        failed.beginTurn(List.of(
-                open.reservations().all().stream()
-                        .map(one -> List.of(one.job().getUid(), one.reserved()))
-                        .toList(),
-                open.quota().stream().map(one -> one.job().getUid()).toList(),
-                open.awaited().stream().map(one -> one.job().getUid()).toList()));
+        failed.beginTurn(open.kept());
     }
 
     /** Offers the queue, in its order. */

@@ -50,7 +50,7 @@ final class RunningGang {
             Victim victim = new Victim(this, part, held.get(at), guarantees.level(part.allocations()));
             victims.add(victim);
             working = part.role() == GangParts.Role.SPARE ? working : working.plus(victim.held.amounts());
-            least = part.role().compareTo(GangParts.Role.MINIMUM) <= 0 ? Math.min(least, victim.level) : least;
+            least = part.isOfMinimum() ? Math.min(least, victim.level) : least;
         }
         this.level = least;
         double size = QuotaMeter.size(working);

@@ -6,6 +6,12 @@ enum Corner {
     BORROWER_DOES_NOT_RUN_YET,
     /** The groups of a job are placed one after another, so one can take the only room of another. See {@link Trial#hasDeadEnd}. */
     GROUPS_NEED_EXACT_COMBINATION,
+    /** A gang that waits before it grows keeps gangs of at most its priority from growing there. */
+    DELAYED_GROWTH_KEEPS_ITS_TURN,
+
+    /** A gang that gives up nodes in order to move preempts nothing. */
+    MOVES_PREEMPT_NOTHING,
+
     /** A slice that has lost tasks has the first claim on its gang's quota, so no further slice joins on that. */
     BROKEN_SLICE_KEEPS_QUOTA,
 

@@ -8,14 +8,10 @@ record GuaranteeRule(Findings findings, Model model) {
     /** Checks that a taker which does not fit on what is free cannot preempt either. */
     void checkAtRest(Taker taker) {
         // A gang that has suspect nodes starts on them again within seconds, unless others are free.
-        if (taker.kind() == Taker.Kind.MOVE
-                || taker.gang().status().getRestart().getSuspectNodesCount() > 0) {
-            return;
-        }
         Check check = switch (taker.kind()) {
             case GROWTH -> Check.NO_GROWTH_CAN_RECLAIM_AT_REST;
             case SPARE -> Check.NO_SPARE_CAN_RECLAIM_AT_REST;
-            case REPLACEMENT -> Check.NO_REPLACEMENT_CAN_RECLAIM_AT_REST;
+            case REPLACEMENT, MOVE -> Check.NO_REPLACEMENT_CAN_RECLAIM_AT_REST;
             default -> Check.NO_START_CAN_RECLAIM_AT_REST;
         };
         Trial trial = Trial.entitled(model, taker);
@@ -45,7 +41,9 @@ record GuaranteeRule(Findings findings, Model model) {
         }
         VictimSets running = new VictimSets(trial, protection, Gang::running);
         Optional<List<Victim>> victims = running.cheapest().or(running::any);
-        boolean holds = findings.excuses(Corner.BORROWER_DOES_NOT_RUN_YET, victims.isEmpty())
+        boolean holds = findings.excuses(
+                        Corner.MOVES_PREEMPT_NOTHING, !trial.taker.givenUp().isEmpty())
+                || findings.excuses(Corner.BORROWER_DOES_NOT_RUN_YET, victims.isEmpty())
                 || findings.excuses(
                         Corner.GROUPS_NEED_EXACT_COMBINATION,
                         running.haveDeadEnd(running.withAllPermitted(victims.orElseThrow())));

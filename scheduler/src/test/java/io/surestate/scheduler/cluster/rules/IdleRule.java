@@ -35,11 +35,21 @@ record IdleRule(Findings findings) {
                 check,
                 model,
                 fit.isEmpty()
+                        || findings.excuses(Corner.DELAYED_GROWTH_KEEPS_ITS_TURN, isBehindDelayedGrowth(model, taker))
                         || findings.excuses(Corner.BROKEN_SLICE_KEEPS_QUOTA, trial.lacksQuotaBesideBrokenSlices())
                         || findings.excuses(Corner.GROUPS_NEED_EXACT_COMBINATION, trial.hasDeadEnd(List.of(), 0)),
                 () -> taker + " fits on "
                         + fit.orElseThrow().stream().map(Host::name).toList());
         return fit.isEmpty();
+    }
+
+    private static boolean isBehindDelayedGrowth(Model model, Taker taker) {
+        return taker.grows()
+                && model.gangs.stream()
+                        .anyMatch(other -> other.running()
+                                && model.history.mayDelayGrowth(other)
+                                && other.spec().getPriority()
+                                        >= taker.gang().spec().getPriority());
     }
 
     /** Counts the checks that would have failed if the taker had got these nodes. */

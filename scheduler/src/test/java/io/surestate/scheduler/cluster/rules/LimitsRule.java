@@ -77,7 +77,10 @@ record LimitsRule(Verdicts verdicts, Model model, Step step, Taker taker) {
             List<Gang> others = Waiter.aheadOf(model, waiter.gang()).stream()
                     .map(Waiter::gang)
                     .toList();
-            if (!waiter.isOld() && !waiter.holdsReservation() && !waiter.mayLackQuota(others)) {
+            if (!waiter.isOld()
+                    && !waiter.holdsReservation()
+                    && !waiter.mayLackQuota(others)
+                    && !waiter.needsExactCombination()) {
                 report(
                         Check.GROWTH_YIELDS,
                         (nodes() & waiter.usableNodes()) == 0,

@@ -146,18 +146,25 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
         Branch second = branch(other);
         new JobActions(first.driver).submit(ofOne);
         new JobActions(second.driver).submit(ofOther);
+        boolean corner = check == Check.ORDER_OF_GROUPS_IS_IRRELEVANT && hasDeadEnd(Model.of(first.driver), ofOne);
         first.driver.pause();
         second.driver.pause();
-        compare(
-                check,
-                first,
-                second,
-                branch -> Map.of(
-                        ofOne.getName(),
-                        branch.narrator
-                                .victimsOf(ofOne)
-                                .map(victims -> "starts with " + victims)
-                                .orElse("waits")));
+        Function<Branch, Map<String, ?>> outcome = branch -> Map.of(
+                ofOne.getName(),
+                branch.narrator
+                        .victimsOf(ofOne)
+                        .map(victims -> "starts with " + victims)
+                        .orElse("waits"));
+        if (outcome.apply(first).equals(outcome.apply(second))
+                || !findings.excuses(Corner.GROUPS_NEED_EXACT_COMBINATION, corner)) {
+            compare(check, first, second, outcome);
+        }
+    }
+
+    private static boolean hasDeadEnd(Model model, Job job) {
+        return model.gangs.stream()
+                .filter(gang -> gang.name().equals(job.getName()))
+                .anyMatch(gang -> Trial.entitled(model, Taker.start(gang)).hasDeadEnd(List.of(), 0));
     }
 
     private boolean compare(Check check, Branch first, Branch second, Function<Branch, Map<String, ?>> outcome) {

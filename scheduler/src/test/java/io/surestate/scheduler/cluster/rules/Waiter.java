@@ -22,6 +22,15 @@ record Waiter(Model model, Gang gang) {
         return fit.fitsIfEmpty(open) ? fit.eligibleNodes() & open : 0;
     }
 
+    /** Returns whether it lies in {@link Corner#GROUPS_NEED_EXACT_COMBINATION} even on the empty nodes. */
+    boolean needsExactCombination() {
+        List<Victim> all = model.gangs.stream()
+                .filter(other -> !other.held().isEmpty())
+                .map(other -> new Victim(other, Victim.Kind.WHOLE, other.held()))
+                .toList();
+        return Trial.on(model, Taker.start(gang), usableNodes()).hasDeadEnd(all, 0);
+    }
+
     boolean couldEverStart() {
         Amounts request = Taker.start(gang).amounts();
         return model.policy.limits(gang).stream().allMatch(limit -> limit.max().allow(Amounts.ZERO, request))
