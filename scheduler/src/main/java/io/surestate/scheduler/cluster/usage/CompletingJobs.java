@@ -14,7 +14,10 @@ public final class CompletingJobs {
     /** Maps job uids to their deadlines, earliest first. */
     private final Map<String, Long> deadlines = new LinkedHashMap<>();
 
-    void taskEnded(String jobUid, long now) {
+    /** A gang that has restarted in place goes on, although its old tasks have ended. */
+ void taskStarted(String jobUid) { deadlines.remove(jobUid); }
+
+ void taskEnded(String jobUid, long now) {
         deadlines.remove(jobUid);
         deadlines.put(jobUid, now + WAIT_MILLIS);
         for (Iterator<Long> oldest = deadlines.values().iterator(); oldest.next() <= now; ) {
