@@ -75,9 +75,12 @@ final class BrokenSliceRelease {
                     .perTask(group.getResources())
                     .times(group.getTopology().getSliceTasks());
             // Within its guarantee, the slice joins again whatever is reserved for other tenants.
-            int level = tracker.state().meta().getFeatureLevel() < FeatureLevels.NOMINATED_GROWTH || tracker.rules().isPreemptible(gang.job())
- ? 0 : others.guaranteeLevel(gang.job().getTenant(), slice);
-long placed = place(views(), List.of(rest), without, level > 0 ? open.forPreemptionBy(gang.job(), level) : open)
+            int level = tracker.state().meta().getFeatureLevel() < FeatureLevels.NOMINATED_GROWTH
+                            || tracker.rules().isPreemptible(gang.job())
+                    ? 0
+                    : others.guaranteeLevel(gang.job().getTenant(), slice);
+            long placed = place(
+                            views(), List.of(rest), without, level > 0 ? open.forPreemptionBy(gang.job(), level) : open)
                     .filter(task ->
                             task.getGroup().equals(group.getName()) && !GroupSize.isSpare(group, task.getIndex()))
                     .count();

@@ -109,8 +109,7 @@ public final class ClusterQueue {
 
     /** Returns the queue of the servers, except that it packs by best fit, which costs a small cluster far less time. */
     public static ClusterQueue packingByBestFit() {
-        return new ClusterQueue(
-                new QueueOptions(QueueOrder.AREA_LEARNED, Backfill.EASY, true, DefaultScheduler::probing, () -> 0));
+        return new ClusterQueue(QueueOptions.BEST_FIT);
     }
 
     /** Returns a queue that has another policy than that of the servers. */

@@ -23,6 +23,10 @@ record QueueOptions(
     static final QueueOptions ESTIMATING =
             new QueueOptions(QueueOrder.AREA_LEARNED, Backfill.EASY, false, DefaultScheduler::probing, () -> 0);
 
+    /** This differs from the servers only in its packing policy. */
+    static final QueueOptions BEST_FIT =
+            new QueueOptions(QueueOrder.AREA_LEARNED, Backfill.EASY, true, DefaultScheduler::probing, () -> 0);
+
     static QueueOptions learning(RandomGenerator random, QueueOrder order, Backfill backfill, LongSupplier nanos) {
         return new QueueOptions(order, backfill, true, () -> DefaultScheduler.placing(random), nanos);
     }

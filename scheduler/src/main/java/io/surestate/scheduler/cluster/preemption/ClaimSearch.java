@@ -110,7 +110,8 @@ final class ClaimSearch {
     private Optional<Preemption> find(PreemptionPlan plan, int level, Extent extent) {
         PreemptionRights rights = new PreemptionRights(
                 tracker, claimant.job(), level, extent, open.calendar().now());
-        VictimTrials trials = new VictimTrials(plan, rights, open.forPreemptionBy(claimant.job(), level), claimant, least);
+        VictimTrials trials =
+                new VictimTrials(plan, rights, open.forPreemptionBy(claimant.job(), level), claimant, least);
         List<Victim> candidates = trials.useful(plan.candidates(rights));
         Optional<Preemption> found = Optional.empty();
         for (Claimant size : sizes(plan, rights, trials, candidates)) {

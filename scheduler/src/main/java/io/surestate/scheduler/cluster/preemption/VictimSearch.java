@@ -96,7 +96,9 @@ final class VictimSearch {
 
     /** Searches among the candidates of at most this kind, unless milder ones have sufficed. */
     private void search(List<Victim> all, Victim.Kind kind) {
-        if (best.isEmpty() && (kind == Victim.Kind.WHOLE || all.stream().anyMatch(one -> one.kind() == kind))) {
+        if (best.isEmpty()
+                && (kind == Victim.Kind.WHOLE
+                        || (plan.hasAny(kind) && all.stream().anyMatch(one -> one.kind() == kind)))) {
             worst = kind;
             candidates = kind == Victim.Kind.WHOLE
                     ? all

@@ -15,9 +15,11 @@ public final class CompletingJobs {
     private final Map<String, Long> deadlines = new LinkedHashMap<>();
 
     /** A gang that has restarted in place goes on, although its old tasks have ended. */
- void taskStarted(String jobUid) { deadlines.remove(jobUid); }
+    void taskStarted(String jobUid) {
+        deadlines.remove(jobUid);
+    }
 
- void taskEnded(String jobUid, long now) {
+    void taskEnded(String jobUid, long now) {
         deadlines.remove(jobUid);
         deadlines.put(jobUid, now + WAIT_MILLIS);
         for (Iterator<Long> oldest = deadlines.values().iterator(); oldest.next() <= now; ) {

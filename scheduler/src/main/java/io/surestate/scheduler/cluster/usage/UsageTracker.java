@@ -291,8 +291,11 @@ public final class UsageTracker {
             }
             if (current.isEmpty() || current.get().getState() != old.getState()) {
                 released();
- if (current.filter(one -> one.getState() == AllocationState.ALLOCATION_STATE_BOUND).isPresent()) { completing.taskStarted(old.getTask().getJobUid()); }
- if (current.filter(UsageTracker::counts).isEmpty()) {
+                if (current.filter(one -> one.getState() == AllocationState.ALLOCATION_STATE_BOUND)
+                        .isPresent()) {
+                    completing.taskStarted(old.getTask().getJobUid());
+                }
+                if (current.filter(UsageTracker::counts).isEmpty()) {
                     count(old, before, -1);
                     if (old.hasTask()) {
                         completing.taskEnded(old.getTask().getJobUid(), now);

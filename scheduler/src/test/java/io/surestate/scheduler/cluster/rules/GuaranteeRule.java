@@ -8,7 +8,9 @@ record GuaranteeRule(Findings findings, Model model) {
     /** Checks that a taker which does not fit on what is free cannot preempt either. */
     void checkAtRest(Taker taker) {
         // A gang that has suspect nodes starts on them again within seconds, unless others are free.
- if (taker.gang().status().getRestart().getSuspectNodesCount() > 0) { return; }
+        if (taker.gang().status().getRestart().getSuspectNodesCount() > 0) {
+            return;
+        }
         Check check = switch (taker.kind()) {
             case GROWTH -> Check.NO_GROWTH_CAN_RECLAIM_AT_REST;
             case SPARE -> Check.NO_SPARE_CAN_RECLAIM_AT_REST;
