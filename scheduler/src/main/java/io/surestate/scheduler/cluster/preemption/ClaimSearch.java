@@ -67,7 +67,7 @@ final class ClaimSearch {
             Optional<Preemption> reclaimed = find(plan, level, Extent.BORROWERS);
             if (reclaimed.isPresent()) {
                 return byClass && !reclaimed.get().victims().gangs().isEmpty()
-                        ? milder(reclaimed, byAnyRight(plan, Extent.OTHER_TENANTS))
+                        ? better(reclaimed, byAnyRight(plan, Extent.OTHER_TENANTS))
                         : reclaimed;
             }
         }
@@ -86,18 +86,14 @@ final class ClaimSearch {
         for (int level = 1; level <= ancestry.size(); level++) {
             TenantTree.Member member = ancestry.get(level - 1);
             if (!member.guaranteed().isEmpty() && (best.isEmpty() || !isBeyond(member))) {
-                best = milder(best, find(plan, level, extent));
+                best = better(best, find(plan, level, extent));
             }
         }
         return best;
     }
 
-    private static Optional<Preemption> milder(Optional<Preemption> one, Optional<Preemption> other) {
-        return one.isEmpty()
-                        || (other.isPresent()
-                                && other.get().victims().isMilderThan(one.get().victims()))
-                ? other
-                : one;
+    private static Optional<Preemption> better(Optional<Preemption> one, Optional<Preemption> other) {
+        return one.isEmpty() || (other.isPresent() && other.get().isBetterThan(one.get())) ? other : one;
     }
 
     /** Such a tenant would have to stop more than the job needs in order to have it within the guarantee. */
@@ -114,12 +110,15 @@ final class ClaimSearch {
                 new VictimTrials(plan, rights, open.forPreemptionBy(claimant.job(), level), claimant, least);
         List<Victim> candidates = trials.useful(plan.candidates(rights));
         Optional<Preemption> found = Optional.empty();
-        for (Claimant size : sizes(plan, rights, trials, candidates)) {
-            if (found.isEmpty()) {
-                trials.ask(size);
-                VictimSearch search = new VictimSearch(plan, rights, trials);
-                found = search.among(candidates);
-                shortfalls = shortfalls.isEmpty() ? search.shortfalls() : shortfalls;
+        for (Claimant request : ReclaimedSize.requests(claimant)) {
+            for (Claimant size :
+                    found.isEmpty() ? sizes(plan, rights, trials, request, candidates) : List.<Claimant>of()) {
+                if (found.isEmpty()) {
+                    trials.ask(size);
+                    VictimSearch search = new VictimSearch(plan, rights, trials);
+                    found = search.among(candidates);
+                    shortfalls = shortfalls.isEmpty() ? search.shortfalls() : shortfalls;
+                }
             }
         }
         searches += trials.searches();
@@ -128,7 +127,11 @@ final class ClaimSearch {
 
     /** Returns the requests to try: all that the guarantee covers, and then the least that the claimant can use. */
     private List<Claimant> sizes(
-            PreemptionPlan plan, PreemptionRights rights, VictimTrials trials, List<Victim> candidates) {
+            PreemptionPlan plan,
+            PreemptionRights rights,
+            VictimTrials trials,
+            Claimant request,
+            List<Victim> candidates) {
         boolean starts = claimant.kind() == Claimant.Kind.START;
         if (claimant.kind() == Claimant.Kind.RESTART
                 || (starts && claimant.gang().isRigid())) {
@@ -138,14 +141,15 @@ final class ClaimSearch {
         if (starts && rights.extent() != Extent.BORROWERS) {
             return List.of(smallest);
         }
+        trials.ask(request);
         TenantUsage without = trials.usageWithout(candidates);
         Optional<GangPlacement> most = trials.place(plan.withAll, candidates, without);
         Optional<Claimant> covered =
-                most.flatMap(gang -> ReclaimedSize.of(claimant, gang, tasks -> rights.covered(tasks, without)));
+                most.flatMap(gang -> ReclaimedSize.of(request, gang, tasks -> rights.covered(tasks, without)));
         Optional<Claimant> fallback = starts
                 ? Optional.of(smallest)
                 : most.flatMap(gang -> ReclaimedSize.of(
-                        claimant, gang, tasks -> Math.min(firstPart(tasks), rights.covered(tasks, without))));
+                        request, gang, tasks -> Math.min(firstPart(tasks), rights.covered(tasks, without))));
         return Stream.concat(covered.stream(), fallback.stream()).distinct().toList();
     }
 

@@ -21,6 +21,43 @@ final class ReclaimedSize {
     private ReclaimedSize() {}
 
     /**
+     * Returns the requests to try in turn. What a growing gang places first may take the room of a part that the guarantee would cover,
+     * so it also asks for the tasks and for the spares of each group alone.
+     */
+    static List<Claimant> requests(Claimant claimant) {
+        List<Claimant> requests = new ArrayList<>(List.of(claimant));
+        List<TaskGroup> groups = claimant.kind() == Claimant.Kind.GROWTH
+                ? claimant.job().getSpec().getGroupsList()
+                : List.of();
+        for (TaskGroup group : groups) {
+            if (groups.size() > 1 && Claimant.tasks(claimant.gang(), group) < GroupSize.target(group)) {
+                requests.add(only(claimant, group.getName(), false));
+            }
+        }
+        groups.stream()
+                .filter(group -> group.getSpares() > 0)
+                .forEach(group -> requests.add(only(claimant, group.getName(), true)));
+        return requests;
+    }
+
+    private static Claimant only(Claimant claimant, String name, boolean spares) {
+        List<JobSpec> variants = new ArrayList<>();
+        for (JobSpec variant : claimant.gang().variants()) {
+            JobSpec.Builder only = variant.toBuilder();
+            for (TaskGroup.Builder group : only.getGroupsBuilderList()) {
+                boolean named = group.getName().equals(name);
+                int tasks = Claimant.tasks(claimant.gang(), group.build());
+                group.setSpares(named && spares ? group.getSpares() : 0);
+                if (!named || spares) {
+                    group.setMinCount(tasks).setTargetCount(tasks);
+                }
+            }
+            variants.add(only.build());
+        }
+        return claimant.asking(claimant.gang().withVariants(variants), 0);
+    }
+
+    /**
      * Returns the request for the parts of a placement that the guarantee covers, or empty if that is less than the claimant can use.
      * Spares are reclaimed only by a gang that can add no task.
      *

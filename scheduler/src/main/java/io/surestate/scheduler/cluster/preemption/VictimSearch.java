@@ -69,8 +69,11 @@ final class VictimSearch {
                 }
             }
         }
-        return best.map(victims ->
-                new Preemption(rights, victims, trials.fits(victims.all()).orElseThrow()));
+        return best.map(victims -> new Preemption(
+                rights,
+                victims,
+                trials.fits(victims.all()).orElseThrow(),
+                trials.claimant().gang().domainsMax()));
     }
 
     /**

@@ -54,10 +54,6 @@ final class VictimSet {
         return harm;
     }
 
-    boolean isMilderThan(VictimSet other) {
-        return kind == other.kind ? harm < other.harm : kind.compareTo(other.kind) < 0;
-    }
-
     /** Returns the allocations that one of its gangs loses. */
     List<Allocation> evicted(RunningGang gang) {
         return gang.parts.inOrderOfEviction(

@@ -9,6 +9,9 @@ enum Corner {
     /** A gang that waits before it grows keeps gangs of at most its priority from growing there. */
     DELAYED_GROWTH_KEEPS_ITS_TURN,
 
+    /** A gang that exceeds the maximum of one device model is tried without that model, but not on each mix of models. */
+    MAXIMUM_NEEDS_MIX_OF_MODELS,
+
     /** A gang that gives up nodes in order to move preempts nothing. */
     MOVES_PREEMPT_NOTHING,
 

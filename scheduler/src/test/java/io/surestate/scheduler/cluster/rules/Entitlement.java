@@ -38,11 +38,18 @@ final class Entitlement {
                 : ExhaustiveFit.ANY_RACKS;
         if (!model.policy.limits(taker.gang()).isEmpty()) {
             ahead.stream().filter(Waiter::holdsReservation).forEach(waiter -> reservedQuota.add(waiter.gang()));
-            List<Gang> holders = List.copyOf(reservedQuota);
-            ahead.stream()
-                    .filter(waiter -> !waiter.holdsReservation() && waiter.isOld())
-                    .filter(waiter -> waiter.mayLackQuota(holders) && waiter.couldEverStart())
-                    .forEach(waiter -> reservedQuota.add(waiter.gang()));
+            // A job may lack quota only because of what is kept for another, so each round can add further ones.
+            for (int known = -1; known < reservedQuota.size(); ) {
+                known = reservedQuota.size();
+                List<Gang> holders = List.copyOf(reservedQuota);
+                ahead.stream()
+                        .filter(waiter -> waiter.isOld()
+                                && holders.stream()
+                                        .noneMatch(one ->
+                                                one.uid().equals(waiter.gang().uid())))
+                        .filter(waiter -> waiter.mayLackQuota(holders) && waiter.couldEverStart())
+                        .forEach(waiter -> reservedQuota.add(waiter.gang()));
+            }
         }
     }
 

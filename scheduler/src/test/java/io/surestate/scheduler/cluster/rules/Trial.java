@@ -63,6 +63,18 @@ final class Trial {
         return find(fit, victims, level);
     }
 
+    /** Returns whether the taker could exceed a maximum of one model, and fits only with devices of both. */
+    boolean needsMixOfModels() {
+        QuotaRoom room = new QuotaRoom(model, taker.gang(), Set.of(), reservedQuota);
+        return !room.allows(taker.amounts().atMost())
+                && fit.find(
+                                any -> false,
+                                nodesAtLevel.applyAsInt(0),
+                                racksMax,
+                                taken -> room.allows(taken) && (taken.onA() == 0 || taken.onB() == 0))
+                        .isEmpty();
+    }
+
     /** Returns whether a gang that grows would exceed a limit with these tasks and those that its broken slices lack. */
     boolean lacksQuotaBesideBrokenSlices() {
         Amounts wanted = taker.amounts().atMost();
