@@ -139,7 +139,10 @@ final class Preemptions {
         return forGrowth.taken(
                 preemptor.forGrowth(
                         () -> growth.openNodes(input),
-                        lacking(input, entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING && !entry.job().getSpec().getHeld()),
+                        lacking(
+                                input,
+                                entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                                        && !entry.job().getSpec().getHeld()),
                         growth.delays()::isDelayed),
                 input.clusterMillis());
     }

@@ -24,13 +24,13 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -215,7 +215,7 @@ final class StartEstimates {
     /** @param nodes has the node of each task that ends */
     private void recordEnd(End end, List<String> nodes) {
         endedTasks += nodes.size();
-        for (String node : new LinkedHashSet<>(nodes)) {
+        for (String node : new TreeSet<>(nodes)) {
             List<End> ended = endedOn.computeIfAbsent(node, absent -> new ArrayList<>());
             ended.add(0, end);
             ended.subList(Math.min(AWAITED_MAX, ended.size()), ended.size()).clear();
