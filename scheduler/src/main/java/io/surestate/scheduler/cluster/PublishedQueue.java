@@ -30,11 +30,11 @@ public record PublishedQueue(
         List<PreallocatedNodes> preallocated,
         Map<String, Integer> blockedPreemptions,
         SetAsideJobs setAside) {
-    /** Returns the reserved nodes and resources that a running job must not use when it moves at this timestamp, by the rules of {@link OpenNodes}. */
+    /** Returns the reserved nodes and resources that a running job must not use when it moves at this timestamp. It works until then, so like growth it yields to jobs of its own priority too. */
     public Reserved reservedAgainst(ClusterState state, Job job, long timestamp) {
         ClassRules rules = new ClassRules(state);
         Reserved backfill = reservations
-                .filter(one -> rules.priority(one.job()) > rules.priority(job))
+                .filter(one -> rules.priority(one.job()) >= rules.priority(job))
                 .reserved();
         Set<String> nodes = new TreeSet<>(backfill.nodes());
         OpenNodes.closedToRestart(

@@ -74,6 +74,7 @@ class MemberRepliesTest {
                         "Task.group",
                         "Task.job_uid",
                         "Task.node",
+ "Task.seniority",
                         "Task.stage",
                         "TaskGroup.name",
                         "TaskGroup.node_selector",

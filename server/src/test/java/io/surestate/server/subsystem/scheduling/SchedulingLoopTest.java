@@ -232,7 +232,7 @@ class SchedulingLoopTest {
     }
 
     @Test
-    void jobsThatCanNeverRunDoNotStopGrowthForEver() {
+    void jobsThatCanNeverRunDoNotStopGrowth() {
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 4));
         server.settle();
         for (int i = 0; i < 20; i++) {
@@ -246,10 +246,7 @@ class SchedulingLoopTest {
         server.submit(LoneServer.job("large", 2, 4_000));
         server.advance(100);
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n2", "i", 2));
-        server.advance(200);
-        assertThat(placed("elastic")).isEqualTo(4);
-        server.advance(1_200);
-        assertThat(placed("elastic")).isEqualTo(6);
+        server.advance(200); assertThat(placed("elastic")).isEqualTo(6);
     }
 
     @Test
