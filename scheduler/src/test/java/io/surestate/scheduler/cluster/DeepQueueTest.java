@@ -82,7 +82,7 @@ class DeepQueueTest {
 
     /** With these seeds, the offer of a blocked job has an effect: on what is reserved, and on who may preempt. */
     @ParameterizedTest
-    @ValueSource(longs = {-50_880, -63})
+    @ValueSource(longs = {-50_880, -63, 0})
     void aBlockedJobIsStillOfferedWhereThatMatters(long seed) throws TextFormat.ParseException {
         aQueueThatOffersEveryJobMakesTheSamePlans(seed);
     }

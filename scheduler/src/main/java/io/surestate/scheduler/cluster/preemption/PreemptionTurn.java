@@ -82,7 +82,8 @@ final class PreemptionTurn implements QueueVisitor {
                 || tracker.tree().ancestry(tenant).stream()
                         .anyMatch(member -> member.guaranteed().entrySet().stream()
                                 .anyMatch(amount ->
-                                        usage().total(member.name()).clamped(amount.getKey()) < amount.getValue()));
+                                        tracker.usage().total(member.name()).clamped(amount.getKey())
+                                                < amount.getValue()));
     }
 
     private TenantUsage usage() {
@@ -108,17 +109,19 @@ final class PreemptionTurn implements QueueVisitor {
                 && (limited.violation().isPresent() || requests.lastFailure != null);
     }
 
+    /** A job that gets a right only through the victims of this plan waits for the next, since the queue may have skipped it. */
     private boolean mayPreempt(RequestClass requests) {
         return tracker.rules().hasPreemption()
                 || tracker.tree().member(requests.tenant()).tenant().getPreemptLowerPriority()
-                || !usage().levelsWithRoom(requests.tenant(), requests.request(tracker))
+                || !tracker.usage()
+                        .levelsWithRoom(requests.tenant(), requests.request(tracker))
                         .isEmpty();
     }
 
     @Override
     public boolean take(QueuedJob job) {
         PendingJobs.Entry entry = pending.of(job);
-        if (uids.contains(entry.job().getUid()) || !isBlocked(entry.limited())) {
+        if (uids.contains(entry.job().getUid()) || !isBlocked(entry.limited()) || !mayPreempt(entry.requests())) {
             return false;
         }
         Optional<GangPlacement> gang = offer(

@@ -74,7 +74,7 @@ class MemberRepliesTest {
                         "Task.group",
                         "Task.job_uid",
                         "Task.node",
- "Task.seniority",
+                        "Task.seniority",
                         "Task.stage",
                         "TaskGroup.name",
                         "TaskGroup.node_selector",

@@ -246,7 +246,8 @@ class SchedulingLoopTest {
         server.submit(LoneServer.job("large", 2, 4_000));
         server.advance(100);
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n2", "i", 2));
-        server.advance(200); assertThat(placed("elastic")).isEqualTo(6);
+        server.advance(200);
+        assertThat(placed("elastic")).isEqualTo(6);
     }
 
     @Test
