@@ -343,11 +343,8 @@ public final class JobRecord {
     }
 
     public long nodeCount() {
-        if (SbatchJob.annotation(job, SbatchJob.TASKS).isPresent()) {
-            return group().getCount();
-        }
-        return state() == SlurmState.PENDING
-                ? FewestNodes.of(job.getSpec(), () -> cluster.hardware().values())
+        return SbatchJob.annotation(job, SbatchJob.TASKS).isPresent()
+                ? group().getCount()
                 : Math.max(1, nodes().size());
     }
 
