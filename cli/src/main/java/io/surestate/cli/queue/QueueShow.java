@@ -34,7 +34,7 @@ public final class QueueShow extends ClusterCommand {
     @Option(
             names = "--complete",
             description =
-                    "Wait for the present order and for every reason. On a large cluster, that can take some seconds.")
+                    "Wait for the present order and for every reason, as all formats but the table do. On a large cluster, that can take some seconds.")
     private boolean complete;
 
     @Mixin
@@ -51,7 +51,7 @@ public final class QueueShow extends ClusterCommand {
                 GetQueueRequest.newBuilder()
                         .setTenant(session.tenant())
                         .setLimit(limit)
-                        .setComplete(complete)
+                        .setAllowPartial(!complete && output.format() == OutputFormat.TABLE)
                         .build());
         if (output.format() == OutputFormat.NAME) {
             queue.getJobsList().forEach(job -> context.out().println(job.getName()));

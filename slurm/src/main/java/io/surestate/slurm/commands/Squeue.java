@@ -177,6 +177,7 @@ final class Squeue extends SlurmCommand {
                 .setTenant(session.tenant())
                 .setLimit(SchedulingLimits.ESTIMATED_JOBS_MAX)
                 .setOmitReasons(true)
+                .setAllowPartial(true)
                 .build();
         session.call(SchedulingGrpc.getGetQueueMethod(), request)
                 .getJobsList()

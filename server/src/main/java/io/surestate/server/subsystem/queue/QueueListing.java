@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Builds the answer to one {@code GetQueue} from a shared forecast. Single use. */
 final class QueueListing {
-    /** Reasons need searches. Jobs that are reached after this much processor time get none, unless the answer must be complete. Later readers continue from there. */
+    /** Reasons need searches. In a partial answer, jobs that are reached after this much processor time get none. Later readers continue from there. */
     private static final long REASONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final SchedulingLoop scheduling;
@@ -152,6 +152,6 @@ final class QueueListing {
     }
 
     private boolean hasTime() {
-        return request.getComplete() || clock.cpuNanos() - beganCpuNanos < REASONS_NANOS_MAX;
+        return !request.getAllowPartial() || clock.cpuNanos() - beganCpuNanos < REASONS_NANOS_MAX;
     }
 }

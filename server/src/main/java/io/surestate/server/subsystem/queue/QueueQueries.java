@@ -70,7 +70,7 @@ public final class QueueQueries {
     CompletableFuture<GetQueueResponse> queue(StateView view, GetQueueRequest request) {
         SharedForecast source = request.getLimit() == 0 ? withoutStarts : forecast;
         return query(
-                request.getComplete() ? source.getPresent(view.state()) : source.get(view.state()),
+                request.getAllowPartial() ? source.get(view.state()) : source.getPresent(view.state()),
                 lists,
                 shared -> new QueueListing(scheduling, threads, shared, view.state(), request).list());
     }

@@ -22,7 +22,7 @@ final class QueueRoutes {
                                 GetQueueRequest.newBuilder()
                                         .setLimit(QUEUE_LIMIT_DEFAULT)
                                         .build())
-                        .bind("tenant", "limit", "omit_reasons", "complete"),
+                        .bind("tenant", "limit", "omit_reasons", "allow_partial"),
                 new Route<>(
                                 "GET /v1/jobs/{job}/explanation",
                                 SchedulingGrpc.getExplainJobMethod(),

@@ -47,6 +47,7 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.RequestDeadline;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.error.Refused;
@@ -61,6 +62,7 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -259,12 +261,19 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     @Override
     public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
-        onLeader(SchedulingGrpc.getGetQueueMethod(), request, caller, () -> {
-            String tenant = Authorizer.queueFilter(request.getTenant());
-            Problems.range("limit", request.getLimit(), 0, SchedulingLimits.ESTIMATED_JOBS_MAX);
-            return view ->
-                    queries.queue(view, request.toBuilder().setTenant(tenant).build());
-        });
+        // The reasons of hundreds of jobs can take longer than the wait for a quorum may.
+        Replies.longRead(
+                caller,
+                () -> {
+                    GetQueueRequest visible = request.toBuilder()
+                            .setTenant(Authorizer.queueFilter(request.getTenant()))
+                            .build();
+                    Problems.range("limit", request.getLimit(), 0, SchedulingLimits.ESTIMATED_JOBS_MAX);
+                    return reads.linearizable().thenApply(view -> Map.entry(view, visible));
+                },
+                confirmed -> leader.leading()
+                        ? queries.queue(confirmed.getKey(), confirmed.getValue())
+                        : leader.unary(SchedulingGrpc.getGetQueueMethod(), request, RequestDeadline.longReadMillis()));
     }
 
     @Override

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Only a reader causes a renewal, and one runs at a time. A forecast that nobody renews is dropped.
  *   <li>Renewals take at most a fifth of a core on average, and a twentieth of the scheduler's thread.
  *   <li>A reader waits for a forecast of its revision, but briefly unless the cluster is small. Then it gets the older
- *       one, or else the one whose simulation is still running. A reader that asks for the present waits without a limit.
+ *       one, or else the one whose simulation is still running.
+ *   <li>A reader that asks for the present gets its renewal at once, beyond those shares. The simulation ends in time for it.
  * </ul>
  */
 final class SharedForecast {
@@ -33,6 +34,9 @@ final class SharedForecast {
 
     /** A forecast is dropped this long after it could have been renewed. */
     static final long KEPT_NANOS = SECONDS.toNanos(10);
+
+    /** The simulation ends once a reader of the present has waited this long, since clients give an attempt five seconds. */
+    static final long PRESENT_WAIT_NANOS = MILLISECONDS.toNanos(2_500);
 
     static final long LONG_WAIT_NANOS = SECONDS.toNanos(2);
     static final long SHORT_WAIT_NANOS = MILLISECONDS.toNanos(250);
@@ -58,6 +62,11 @@ final class SharedForecast {
     private Optional<Made> finished = Optional.empty();
     private Optional<Made> unfinished = Optional.empty();
     private boolean renewing;
+
+    /** Tells whether a renewal waits for the end of a rest. */
+    private boolean resting;
+
+    private long rests;
     private long renewals;
     private long paidUntilNanos;
     private long lastCostNanos;
@@ -76,13 +85,19 @@ final class SharedForecast {
         final CompletableFuture<Answer> answer = new CompletableFuture<>();
         final long revision;
         final boolean small;
+        final boolean needsPresent;
         final long cameNanos;
         boolean patient = true;
 
-        Reader(ClusterState state, long cameNanos) {
+        Reader(ClusterState state, boolean needsPresent, long cameNanos) {
+            this.needsPresent = needsPresent;
             this.revision = state.revision();
             this.small = state.counts().liveJobs() + state.nodes().size() <= SMALL_CLUSTER_MAX;
             this.cameNanos = cameNanos;
+        }
+
+        boolean isServedBy(Made made) {
+            return made.revision() >= revision && cameNanos - made.takenNanos() < FRESH_NANOS;
         }
     }
 
@@ -99,13 +114,13 @@ final class SharedForecast {
         return get(seen, false);
     }
 
-    /** Returns a forecast that includes this state, however long the renewal must wait. Only if that fails is it an older one. */
+    /** Returns a forecast that includes this state. Only if the renewal fails is it an older one. */
     CompletableFuture<Answer> getPresent(ClusterState seen) {
         return get(seen, true);
     }
 
     private CompletableFuture<Answer> get(ClusterState seen, boolean present) {
-        Reader reader = new Reader(seen, threads.nanos());
+        Reader reader = new Reader(seen, present, threads.nanos());
         synchronized (this) {
             readers.add(reader);
             if (answerFor(reader).isEmpty()) {
@@ -140,10 +155,7 @@ final class SharedForecast {
     }
 
     private Optional<Answer> answerFor(Reader reader) {
-        Optional<Made> usable = reader.patient
-                ? finished.filter(made ->
-                        made.revision() >= reader.revision && reader.cameNanos - made.takenNanos() < FRESH_NANOS)
-                : finished.or(() -> unfinished);
+        Optional<Made> usable = reader.patient ? finished.filter(reader::isServedBy) : finished.or(() -> unfinished);
         return usable.map(made -> new Answer(
                 made.forecast(),
                 made.revision() >= reader.revision
@@ -166,10 +178,39 @@ final class SharedForecast {
     }
 
     private void renewSoon() {
-        if (!renewing) {
-            renewing = true;
-            threads.after(Math.max(0, paidUntilNanos - threads.nanos()), () -> snapshots.take(this::renew));
+        if (renewing) {
+            return;
         }
+        if (readers.stream()
+                .anyMatch(reader -> reader.needsPresent && answerFor(reader).isEmpty())) {
+            renewNow();
+        } else if (!resting) {
+            resting = true;
+            long rest = ++rests;
+            threads.after(Math.max(0, paidUntilNanos - threads.nanos()), () -> endRest(rest));
+        }
+    }
+
+    private synchronized void endRest(long rest) {
+        if (resting && rest == rests) {
+            renewNow();
+        }
+    }
+
+    private void renewNow() {
+        resting = false;
+        renewing = true;
+        threads.after(0, () -> snapshots.take(this::renew));
+    }
+
+    /** A reader that needs the next forecast keeps half of its time for that one. */
+    private synchronized boolean isOverdue() {
+        Made running = unfinished.orElseThrow();
+        long now = threads.nanos();
+        return readers.stream()
+                .anyMatch(reader -> reader.needsPresent
+                        && now - reader.cameNanos
+                                >= (reader.isServedBy(running) ? PRESENT_WAIT_NANOS : PRESENT_WAIT_NANOS / 2));
     }
 
     private void renew(Supplier<QueueSnapshot> snapshot) {
@@ -185,7 +226,7 @@ final class SharedForecast {
             }
             answerReaders();
             if (simulates) {
-                forecast.simulate(() -> threads.cpuNanos() - beganCpu < SIMULATION_CPU_NANOS_MAX);
+                forecast.simulate(() -> threads.cpuNanos() - beganCpu < SIMULATION_CPU_NANOS_MAX && !isOverdue());
             }
         } catch (RuntimeException | StackOverflowError | AssertionError defect) {
             // A simulation that fails leaves the order of the queue, and the starts that it has found.
@@ -204,7 +245,9 @@ final class SharedForecast {
         List<Reader> unserved = new ArrayList<>();
         synchronized (this) {
             lastCostNanos = costNanos;
-            paidUntilNanos = Math.max(paidUntilNanos, beganNanos - CREDIT_NANOS_MAX) + NANOS_PER_CPU_NANO * costNanos;
+            // A rest that was skipped is not made up for, or other readers would get no renewal for a long time.
+            paidUntilNanos = Math.max(Math.min(paidUntilNanos, beganNanos), beganNanos - CREDIT_NANOS_MAX)
+                    + NANOS_PER_CPU_NANO * costNanos;
             if (unfinished.isPresent()) {
                 finished = unfinished;
                 unfinished = Optional.empty();

@@ -43,7 +43,7 @@ export function budgetView({ store, params: { budget: name = '' }, signal }) {
     const [{ budget }, covered, { jobs }] = await Promise.all([
       get(path`resources/budget/${name}`, {}, signal),
       list('nodes', 'nodes', { budget: name }, signal),
-      get('queue', { limit: QUEUE_ENTRIES_MAX }, signal),
+      get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal),
     ]);
     update(summary, figures(budget));
     members = covered.items;

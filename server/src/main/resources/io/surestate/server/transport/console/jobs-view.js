@@ -52,7 +52,7 @@ export function jobsView(context) {
   /** The scheduler's reasons are not in the watch. */
   async function loadReasons() {
     if (!store.jobs.values().some(waits)) return;
-    const jobs = entriesOf(await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal));
+    const jobs = entriesOf(await get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal));
     queue = new Map(jobs.map((entry) => [entry.uid, entry]));
   }
 

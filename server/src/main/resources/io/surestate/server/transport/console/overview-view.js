@@ -48,7 +48,7 @@ export function overviewView({ store, signal }) {
     alerts.show(alertsOf({ nodes: nodes.items, servers, resources, regions: peers }));
   });
   poll(POLL_MS, signal, queueErrors, async () => {
-    const reply = await get('queue', { limit: ROWS }, signal);
+    const reply = await get('queue', { limit: ROWS, allowPartial: true }, signal);
     queue.show(entriesOf(reply).slice(0, ROWS));
     tenants.show(reply.tenants.sort((a, b) => b.sharePpm - a.sharePpm).slice(0, ROWS));
   });

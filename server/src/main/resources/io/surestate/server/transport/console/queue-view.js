@@ -35,7 +35,7 @@ export function queueView({ store, signal }) {
   const table = new Table(queueColumns(store), 'No job is queued.');
   const reservations = reservationTable();
   poll(POLL_MS, signal, errors, async () => {
-    const queue = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
+    const queue = await get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal);
     const jobs = entriesOf(queue);
     const waiting = queue.pendingJobs + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);

@@ -39,7 +39,7 @@ export const TENANT_COLUMNS = {
 export function tenantsView({ signal }) {
   const errors = errorBox();
   const table = new Table(TENANT_COLUMNS, 'No tenant was created, and none has jobs.');
-  poll(POLL_MS, signal, errors, async () => table.show((await get('queue', {}, signal)).tenants));
+  poll(POLL_MS, signal, errors, async () => table.show((await get('queue', { allowPartial: true }, signal)).tenants));
   return [
     toolbar('Tenants'), errors, table.element,
     note('Share is the mean of present and recent use of the resource that a tenant uses most. ',

@@ -31,6 +31,9 @@ class QueueFixture implements ForecastThreads {
     /** Each reading of the processor time advances it by this much. */
     long cpuNanosPerReading;
 
+    /** Each reading of the processor time lets this much time pass, as on a busy machine. */
+    long nanosPerReading;
+
     private record Task(long nanos, long order, Runnable work) {}
 
     @Override
@@ -46,6 +49,7 @@ class QueueFixture implements ForecastThreads {
     @Override
     public long cpuNanos() {
         cpuNanos += cpuNanosPerReading;
+        nanos += nanosPerReading;
         return cpuNanos;
     }
 
@@ -55,7 +59,7 @@ class QueueFixture implements ForecastThreads {
         cluster.server.settle();
         while (!tasks.isEmpty() && tasks.element().nanos() <= until) {
             Task task = tasks.remove();
-            nanos = task.nanos();
+            nanos = Math.max(nanos, task.nanos());
             task.work().run();
             cluster.server.settle();
         }

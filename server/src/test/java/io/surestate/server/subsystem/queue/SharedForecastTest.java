@@ -46,6 +46,12 @@ class SharedForecastTest extends QueueFixture {
 
     private CompletableFuture<GetQueueResponse> queue() {
         return queries.queue(
+                cluster.view(),
+                GetQueueRequest.newBuilder().setLimit(20).setAllowPartial(true).build());
+    }
+
+    private CompletableFuture<GetQueueResponse> byDefault() {
+        return queries.queue(
                 cluster.view(), GetQueueRequest.newBuilder().setLimit(20).build());
     }
 
@@ -176,22 +182,46 @@ class SharedForecastTest extends QueueFixture {
     }
 
     @Test
-    void aCompleteAnswerWaitsForThePresentOrderAndHasEveryReason() {
+    void theDefaultAnswerHasThePresentOrderAndEveryReasonWithoutARest() {
         makeForecastsSlow();
         submit("urgent", 2, 5);
-
-        CompletableFuture<GetQueueResponse> queue = queries.queue(
-                cluster.view(),
-                GetQueueRequest.newBuilder().setLimit(20).setComplete(true).build());
-        assertThat(queue).isNotDone();
+        assertThat(answer(queue()).getForecastAgeMillis()).isPositive();
         cpuNanosPerReading = TimeUnit.SECONDS.toNanos(1);
-        run(10_000);
+
+        CompletableFuture<GetQueueResponse> queue = byDefault();
 
         assertThat(names(answer(queue))).containsExactly("urgent", "first");
         assertThat(queue.join().getForecastAgeMillis()).isZero();
         assertThat(queue.join().getJobsList())
                 .allMatch(job -> job.getWaitReason().getCode() == WaitCode.WAIT_CODE_RESOURCES
                         && !job.getReason().isEmpty());
+    }
+
+    @Test
+    void defaultAnswersLeaveNoDebtToOtherReaders() {
+        makeForecastsSlow();
+        cpuNanosPerReading = TimeUnit.MILLISECONDS.toNanos(300);
+        for (int round = 0; round < 10; round++) {
+            cluster.cancel(submit("passing", 2, 0).getName());
+            answer(byDefault());
+        }
+        submit("urgent", 2, 5);
+
+        answer(queue());
+        run(20_000);
+
+        assertThat(names(answer(queue()))).containsExactly("urgent", "first");
+    }
+
+    @Test
+    void aSlowSimulationEndsInTimeForADefaultAnswer() {
+        submit("second", 2, 0);
+        nanosPerReading = SharedForecast.PRESENT_WAIT_NANOS;
+
+        CompletableFuture<GetQueueResponse> queue = byDefault();
+        run(60_000);
+
+        assertThat(answer(queue).getJobs(1).getStartBasis()).isEqualTo(StartBasis.START_BASIS_EXTRAPOLATED);
     }
 
     @Test
