@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -153,16 +154,42 @@ public final class AppliedHistory {
         return outcome.hasRejected() && outcome.getRejected().getCode() == code;
     }
 
-    /** How many events a watcher sees of a revision who follows everything, or everything but nodes. */
-    public long shown(long revision, boolean withNodes) {
+    /** Counts the events of a revision that a watch of this tenant shows, or a watch of everything if the tenant is empty. */
+    public long shown(long revision, String tenant) {
         AppliedEntry entry = entries.get(revision);
         return entry == null
                 ? 0
                 : entry.changes().stream()
-                        .filter(change -> withNodes
-                                || !(change instanceof Change.NodePut || change instanceof Change.NodeRemoved))
+                        .filter(change -> tenant.isEmpty() || tenant.equals(tenantOf(change)))
                         .mapToLong(AppliedHistory::shown)
                         .sum();
+    }
+
+    /** Returns an empty name for what belongs to no tenant, such as a node. */
+    private String tenantOf(Change change) {
+        if (change instanceof Change.JobPut put) {
+            return put.job().getTenant();
+        }
+        if (change instanceof Change.JobFinished finished) {
+            return finished.job().getTenant();
+        }
+        if (change instanceof Change.JobEventAppended line) {
+            return tenantOfJob(line.event().getJobUid());
+        }
+        if (change instanceof Change.TaskPut put) {
+            return tenantOfJob(put.task().getJobUid());
+        }
+        if (change instanceof Change.AllocationPut put) {
+            return put.allocation().getTenant();
+        }
+        if (change instanceof Change.AllocationRemoved removed) {
+            return removed.allocation().getTenant();
+        }
+        return change instanceof Change.HoldPut put ? put.hold().getTenant() : "";
+    }
+
+    private String tenantOfJob(String uid) {
+        return Objects.requireNonNull(submitted.get(uid), uid).getTenant();
     }
 
     private static long shown(Change change) {

@@ -21,7 +21,7 @@ import java.util.function.Function;
  */
 public final class WatchReplay {
     private final AppliedHistory history;
-    private final boolean withNodes;
+    private final String tenant;
     private final TreeMap<String, Job> jobs = new TreeMap<>();
     private final TreeMap<String, Task> tasks = new TreeMap<>();
     private final TreeMap<String, Node> nodes = new TreeMap<>();
@@ -33,11 +33,11 @@ public final class WatchReplay {
 
     /**
      * @param history what the servers applied
-     * @param withNodes false for a watch of a tenant, to which no node belongs
+     * @param tenant is that of the filter, or empty. No node belongs to a tenant
      */
-    public WatchReplay(AppliedHistory history, boolean withNodes) {
+    public WatchReplay(AppliedHistory history, String tenant) {
         this.history = history;
-        this.withNodes = withNodes;
+        this.tenant = tenant;
     }
 
     /** Everything up to here is known. */
@@ -75,7 +75,7 @@ public final class WatchReplay {
     private Optional<String> gap(long to) {
         long expected = 0;
         for (long skipped = revision + 1; skipped <= to; skipped++) {
-            expected += history.shown(skipped, withNodes);
+            expected += history.shown(skipped, tenant);
         }
         return expected == events
                 ? Optional.empty()
@@ -122,19 +122,23 @@ public final class WatchReplay {
         return differs(
                         "job",
                         jobs,
-                        state.jobs().stream().map(entry -> entry.job()).toList(),
+                        state.jobs().stream()
+                                .filter(entry -> shows(entry.job().getTenant()))
+                                .map(entry -> entry.job())
+                                .toList(),
                         Job::getUid)
                 .or(() -> differs(
                         "task",
                         tasks,
                         state.jobs().stream()
+                                .filter(entry -> shows(entry.job().getTenant()))
                                 .flatMap(entry -> entry.tasks().stream())
                                 .toList(),
                         WatchReplay::key))
                 .or(() -> differs(
                         "node",
                         nodes,
-                        withNodes
+                        tenant.isEmpty()
                                 ? state.nodes().stream()
                                         .map(entry -> entry.node())
                                         .toList()
@@ -145,9 +149,20 @@ public final class WatchReplay {
                         allocations,
                         state.nodes().stream()
                                 .flatMap(entry -> entry.allocations().stream())
+                                .filter(allocation -> shows(allocation.getTenant()))
                                 .toList(),
                         Allocation::getId))
-                .or(() -> differs("hold", holds, state.holds(), Hold::getId));
+                .or(() -> differs(
+                        "hold",
+                        holds,
+                        state.holds().stream()
+                                .filter(hold -> shows(hold.getTenant()))
+                                .toList(),
+                        Hold::getId));
+    }
+
+    private boolean shows(String owner) {
+        return tenant.isEmpty() || tenant.equals(owner);
     }
 
     private <T> Optional<String> differs(

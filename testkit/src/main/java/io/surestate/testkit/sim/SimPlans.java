@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /** Gangs that an outside scheduler may think of: those of waiting jobs, gangs without a job, evictions with who comes instead. Not thread-safe. */
 final class SimPlans {
@@ -47,7 +48,15 @@ final class SimPlans {
         SimCapacity free = new SimCapacity(state, NodeEntry::free, avoided, random);
         List<JobEntry> waiting = waiting(state);
         for (JobEntry entry : waiting.subList(0, Math.min(GANGS_MAX, waiting.size()))) {
-            tasks(entry, free).map(GangPlacement.Builder::build).ifPresent(gangs::add);
+            tasks(entry, free, GroupSize::target)
+                    .map(GangPlacement.Builder::build)
+                    .ifPresent(gangs::add);
+        }
+        if (!freely && gangs.isEmpty() && !waiting.isEmpty() && state.counts().allocations() == 0) {
+            // An elastic group at its full size can leave the next group no room even on the empty cluster.
+            tasks(waiting.get(0), new SimCapacity(state, NodeEntry::free, avoided, random), GroupSize::min)
+                    .map(GangPlacement.Builder::build)
+                    .ifPresent(gangs::add);
         }
         if (freely && random.nextInt(NAMED_ONE_IN) == 0) {
             named(free).map(GangPlacement.Builder::build).ifPresent(gangs::add);
@@ -71,13 +80,14 @@ final class SimPlans {
         return waiting;
     }
 
-    private static Optional<GangPlacement.Builder> tasks(JobEntry entry, SimCapacity room) {
+    private static Optional<GangPlacement.Builder> tasks(
+            JobEntry entry, SimCapacity room, ToIntFunction<TaskGroup> size) {
         GangPlacement.Builder gang = GangPlacement.newBuilder()
                 .setJobUid(entry.job().getUid())
                 .setGeneration(entry.job().getGeneration())
                 .setAttempt(entry.job().getStatus().getAttempt());
         for (TaskGroup group : entry.job().getSpec().getGroupsList()) {
-            for (int index = 0; index < GroupSize.target(group); index++) {
+            for (int index = 0; index < size.applyAsInt(group); index++) {
                 Optional<Placement.Builder> place = room.take(group.getResources());
                 if (place.isEmpty() && index < GroupSize.min(group)) {
                     return Optional.empty();
@@ -139,7 +149,8 @@ final class SimPlans {
                             : other.getId().equals(victim.getId()))
                     .forEach(other -> room.add(other.getNode(), other.getClaim()));
         }
-        Optional<GangPlacement.Builder> gang = waiting.isEmpty() ? Optional.empty() : tasks(waiting.get(0), room);
+        Optional<GangPlacement.Builder> gang =
+                waiting.isEmpty() ? Optional.empty() : tasks(waiting.get(0), room, GroupSize::target);
         GangPlacement.Builder some = gang.or(() -> random.nextInt(3) == 0 ? Optional.empty() : exactly(state, victim))
                 .orElseGet(GangPlacement::newBuilder);
         return Optional.of(some.setNominate(random.nextInt(5) > 0)

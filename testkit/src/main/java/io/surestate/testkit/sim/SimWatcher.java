@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Follows everything, or everything of the only tenant, by the servers' real watches: lists once, then goes on with
+ * Follows everything, or everything of one tenant, by the servers' real watches: lists once, then goes on with
  * resume tokens from server to server, and lists again only after compaction. Now and then it reads slowly. Not thread-safe.
  */
 final class SimWatcher {
@@ -36,13 +36,12 @@ final class SimWatcher {
     private Optional<Stream> present = Optional.empty();
     private String token = "";
 
-    /** @param filter of nothing, or of the only tenant */
+    /** @param filter of nothing, or of one tenant */
     SimWatcher(String name, SimWorld world, WatchFilter filter) {
         this.name = name;
         this.world = world;
         this.filter = filter;
-        this.replay =
-                new WatchReplay(world.invariants().history(), filter.getTenant().isEmpty());
+        this.replay = new WatchReplay(world.invariants().history(), filter.getTenant());
     }
 
     void begin() {

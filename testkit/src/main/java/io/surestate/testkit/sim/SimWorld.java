@@ -68,11 +68,7 @@ final class SimWorld {
             watchers.add(new SimWatcher(
                     "watcher" + i,
                     this,
-                    // The check of a watch counts the events of all tenants, so it cannot follow a filter once there
-                    // are two.
-                    i % 2 == 0 && !settings.has(SimFeature.GUARANTEES)
-                            ? filter.setTenant(Authorizer.DEFAULT_TENANT).build()
-                            : filter.build()));
+                    i % 2 == 0 ? filter.setTenant(Authorizer.DEFAULT_TENANT).build() : filter.build()));
         }
     }
 
