@@ -33,7 +33,7 @@ final class Explanation {
         this.fabric = fabric;
         this.placer = placer;
         this.all = scope;
-        this.nearest = new NearestFit(capacity);
+        this.nearest = new NearestFit(capacity, scope);
     }
 
     String of(GangRequest gang) {

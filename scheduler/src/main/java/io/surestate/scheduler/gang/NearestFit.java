@@ -21,9 +21,12 @@ final class NearestFit {
     private static final int NAMED_MAX = 5;
 
     private final ClusterCapacity capacity;
+    private final NodeSet scope;
 
-    NearestFit(ClusterCapacity capacity) {
+    /** @param scope has the nodes that are not reserved for others */
+    NearestFit(ClusterCapacity capacity, NodeSet scope) {
         this.capacity = capacity;
+        this.scope = scope;
     }
 
     /** Returns the rows that have any capacity. Those of unschedulable nodes have none. */
@@ -77,9 +80,11 @@ final class NearestFit {
                 nearest = nearest == null || shortage.compareTo(nearest) < 0 ? shortage : nearest;
             }
         }
-        return nearest == null
-                ? "no further node that it may use is ready"
-                : "the next would start with " + nearest.describe();
+        if (nearest != null) {
+            return "the next would start with " + nearest.describe();
+        }
+        boolean keptOff = rows(NodeSet.range(0, capacity.size()).without(scope)).anyMatch(row -> allow(fixed, row));
+        return keptOff ? "no further node is left for it" : "no further node that it may use is ready";
     }
 
     /** This and {@link #couldHold} run for every node and every reason, where a stream would cost more than the test. */

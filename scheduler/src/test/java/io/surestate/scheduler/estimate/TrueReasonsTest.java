@@ -119,6 +119,31 @@ class TrueReasonsTest {
     }
 
     @Test
+    void namesAGuaranteeThatIsUsedUpWhileAnotherTenantBorrows() {
+        cluster.nodes(2, "h", 8);
+        guarantee("t", devices("gpu", 8));
+        cluster.run(job("t", "running", 1, 8, 0));
+        cluster.run(job("other", "borrower", 1, 8, 0));
+
+        assertThat(runAndExplain(job("t", "waits", 1, 8, 0)).getReason())
+                .endsWith("8 gpu more would exceed the guarantee of tenant t, which uses 8 of 8");
+    }
+
+    @Test
+    void doesNotCallAReservedNodeUnready() {
+        cluster.nodes(2, "h", 8);
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("firmware")
+                .addNodes("h-0")
+                .setStartMillis(START)
+                .setDurationMillis(HOUR));
+
+        assertThat(runAndExplain(on("h-0", job("t", "waits", 1, 8, 0))).getReason())
+                .contains("firmware", "no further node is left for it")
+                .doesNotContain("ready");
+    }
+
+    @Test
     void saysNothingOfPreemptionToAJobThatPlainlyBorrows() {
         cluster.nodes(1, "h", 8);
         guarantee("t", devices("gpu", 8));

@@ -1,7 +1,9 @@
 package io.surestate.scheduler.cluster.preemption;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.Quotas;
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Node;
@@ -18,6 +20,7 @@ import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.view.FutureViews;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.time.Instant;
 import java.util.Comparator;
@@ -29,7 +32,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds out why a queued job that does not fit makes no room by preemption. It decides nothing. Not thread-safe. */
+/** Finds out why a job that does not fit makes no room by preemption. It decides nothing. Not thread-safe. */
 public final class PreemptionObstacles {
     private final UsageTracker tracker;
     private final RunningGangs running;
@@ -49,9 +52,33 @@ public final class PreemptionObstacles {
         this.running = new RunningGangs(tracker);
     }
 
-    /** Returns nothing if the job could preempt now, or if it plainly borrows and has no other right to preempt. */
+    /** Returns nothing if the job could preempt now, or if it has neither a guarantee nor another right to preempt. */
     public Optional<Obstacle> of(Job job, long now) {
-        return new Inquiry(job, now).find();
+        Claimant whole = Claimant.starting(tracker, job);
+        return new Inquiry(
+                        whole.asking(whole.gang().smallest(), 0),
+                        JobFacts.request(tracker.state(), tracker.meter(), job.getSpec()),
+                        now)
+                .find();
+    }
+
+    /** Returns the minimum run time that keeps a running gang from reclaiming a further task or spare, if one does. */
+    public Optional<Obstacle> ofGrowth(JobEntry entry, long now) {
+        Claimant all = Claimant.growing(tracker, entry, now);
+        return entry.job().getSpec().getGroupsList().stream()
+                .flatMap(group -> new Inquiry(
+                                all.asking(all.gang(), nextPart(all, group)),
+                                tracker.meter().perTask(group.getResources()),
+                                now)
+                        .findForGrowth().stream())
+                .findFirst();
+    }
+
+    /** Counts the tasks that complete the group's next slice. A task without a slice and a spare join alone. */
+    private static int nextPart(Claimant claimant, TaskGroup group) {
+        int tasks = Claimant.tasks(claimant.gang(), group);
+        int slice = Math.max(1, group.getTopology().getSliceTasks());
+        return tasks < GroupSize.target(group) ? slice - tasks % slice : 1;
     }
 
     /** Looks at one job, and leaves aside what is reserved for other queued jobs. */
@@ -63,15 +90,14 @@ public final class PreemptionObstacles {
         private final Claimant claimant;
         private final OpenNodes open;
 
-        Inquiry(Job job, long now) {
-            this.job = job;
+        Inquiry(Claimant claimant, Quantities least, long now) {
+            this.job = claimant.job();
             this.now = now;
-            this.least = JobFacts.request(tracker.state(), tracker.meter(), job.getSpec());
+            this.least = least;
             this.levels = tracker.rules().isPreemptible(job)
                     ? List.of()
                     : tracker.usage().levelsWithRoom(job.getTenant(), least);
-            Claimant whole = Claimant.starting(tracker, job);
-            this.claimant = whole.asking(whole.gang().smallest(), 0);
+            this.claimant = claimant;
             this.open = new OpenNodes(tracker, tracker.calendar(now), BackfillReservations.NONE, List.of(), List.of());
         }
 
@@ -80,8 +106,7 @@ public final class PreemptionObstacles {
                 return uncovered().map(this::lasting);
             }
             List<RunningGang> gangs = running.list(now);
-            FutureViews future = new FutureViews(tracker.state(), tracker.nodes(), List.of(), true, Set.of(), views);
-            views = Optional.of(future);
+            FutureViews future = future();
             PreemptionPlan plan = new PreemptionPlan(tracker, gangs, future, scheduler, scheduler);
             if (canPreempt(plan, gangs, now)) {
                 return Optional.empty();
@@ -90,12 +115,27 @@ public final class PreemptionObstacles {
                     .or(() -> uncovered().or(() -> protectedJobs(future, gangs)).map(this::lasting));
         }
 
+        Optional<Obstacle> findForGrowth() {
+            List<RunningGang> gangs = levels.isEmpty() ? List.of() : running.list(now);
+            if (gangs.stream().noneMatch(gang -> gang.protectedUntil > now)) {
+                return Optional.empty();
+            }
+            PreemptionPlan plan = new PreemptionPlan(tracker, gangs, future(), scheduler, scheduler);
+            return canPreempt(plan, gangs, now) ? Optional.empty() : minimumRunTime(plan, gangs);
+        }
+
+        private FutureViews future() {
+            views = Optional.of(new FutureViews(tracker.state(), tracker.nodes(), List.of(), true, Set.of(), views));
+            return views.orElseThrow();
+        }
+
         private Obstacle lasting(String why) {
             return new Obstacle("it reclaims nothing, because " + why, OptionalLong.empty());
         }
 
         private List<PreemptionRights> rightsAt(long time) {
-            boolean byRank = tracker.rules().preempts(job) || PreemptionRights.preemptsByPriority(tracker, job);
+            boolean byRank = claimant.kind() != Claimant.Kind.GROWTH
+                    && (tracker.rules().preempts(job) || PreemptionRights.preemptsByPriority(tracker, job));
             PreemptionRights.Extent extent = byRank ? PreemptionRights.Extent.ALL : PreemptionRights.Extent.BORROWERS;
             return Stream.concat(levels.stream(), byRank ? Stream.of(0) : Stream.empty())
                     .map(level -> new PreemptionRights(tracker, job, level, extent, time))
@@ -129,7 +169,7 @@ public final class PreemptionObstacles {
                     OptionalLong.of(until)));
         }
 
-        /** Says why a guarantee that seems to have room does not cover the job. */
+        /** Says why a guarantee does not cover the job. */
         private Optional<String> uncovered() {
             List<TenantTree.Member> guarantors = tracker.tree().ancestry(job.getTenant()).stream()
                     .filter(member -> !member.guaranteed().isEmpty())
@@ -178,7 +218,8 @@ public final class PreemptionObstacles {
         private Optional<String> shortfall(TenantTree.Member member) {
             Map<String, Long> guaranteed = member.guaranteed();
             Quantities used = tracker.usage().total(member.name());
-            if (guaranteed.entrySet().stream().allMatch(amount -> used.clamped(amount.getKey()) >= amount.getValue())) {
+            if (guaranteed.entrySet().stream().allMatch(amount -> used.clamped(amount.getKey()) >= amount.getValue())
+                    && !othersRunBeside(member)) {
                 return Optional.empty();
             }
             Quantities request = asCountedBy(member);
@@ -192,6 +233,14 @@ public final class PreemptionObstacles {
                             + (least.devices().signum() > 0
                                     ? ", but not its devices"
                                     : ", which it does not request")));
+        }
+
+        /** A guarantee that is used up explains nothing unless other tenants hold something. */
+        private boolean othersRunBeside(TenantTree.Member member) {
+            return tracker.allocations()
+                    .map(Allocation::getTenant)
+                    .distinct()
+                    .anyMatch(tenant -> !tracker.tree().path(tenant).contains(member.name()));
         }
 
         /** Names one of the jobs that it may not take, on the nodes that it would get if no job ran. */

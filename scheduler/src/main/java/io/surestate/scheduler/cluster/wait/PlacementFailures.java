@@ -15,6 +15,7 @@ import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.ExceededBudgetReason;
 import io.surestate.scheduler.cluster.reason.Fragmentation;
@@ -33,6 +34,7 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PresentViews;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +52,7 @@ final class PlacementFailures {
     private final PresentViews views = new PresentViews();
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final WaitClassifier waits = new WaitClassifier(tracker, scheduler);
+    private final PreemptionObstacles obstacles = new PreemptionObstacles(tracker);
     private final Map<List<Object>, NodeScope> scopes = new LinkedHashMap<>();
     private Optional<WaitRecords.Version> shown = Optional.empty();
     private BackfillReservations reservations = BackfillReservations.NONE;
@@ -118,6 +121,14 @@ final class PlacementFailures {
                         + (blamed.isEmpty() && !closed.isEmpty()
                                 ? "; besides, " + new ReservationFilter(closed).reason()
                                 : ""));
+    }
+
+    /** Returns what keeps a running gang from reclaiming at this timestamp, or an empty text. */
+    String growthObstacle(JobEntry entry, long now) {
+        return obstacles
+                .ofGrowth(entry, now)
+                .map(PreemptionObstacles.Obstacle::text)
+                .orElse("");
     }
 
     private record Diagnosis(

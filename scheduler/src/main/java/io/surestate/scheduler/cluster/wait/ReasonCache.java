@@ -6,6 +6,7 @@ import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.statemachine.state.ImexChannels;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class ReasonCache {
     private final Map<Request, Answer<WaitReason>> codes = new ConcurrentHashMap<>();
     private final Map<Request, Answer<String>> texts = new ConcurrentHashMap<>();
     private final Map<Request, Answer<List<String>>> heads = new ConcurrentHashMap<>();
+    private final Map<String, Answer<String>> growth = new ConcurrentHashMap<>();
 
     /** A fair lock lets a reader of one job in between the searches of a reader of thousands. */
     private final Lock searching = new ReentrantLock(true);
@@ -69,11 +71,15 @@ public final class ReasonCache {
                 .orElseThrow();
     }
 
-    private <T> Optional<T> answer(
-            Map<Request, Answer<T>> answers,
-            WaitRecords records,
-            Request request,
-            Function<PlacementFailures, Optional<T>> find) {
+    /** Returns what keeps a running gang from reclaiming, if that is known. */
+    Optional<String> growthObstacle(WaitRecords records, JobEntry entry) {
+        long now = records.clusterMillis() + records.state().meta().getWallOffsetMillis();
+        return answer(growth, records, entry.job().getUid(), search -> Optional.of(search.growthObstacle(entry, now)))
+                .filter(text -> !text.isEmpty());
+    }
+
+    private <K, T> Optional<T> answer(
+            Map<K, Answer<T>> answers, WaitRecords records, K request, Function<PlacementFailures, Optional<T>> find) {
         Optional<T> known = current(answers.get(request), records);
         if (known.isPresent()) {
             return known;

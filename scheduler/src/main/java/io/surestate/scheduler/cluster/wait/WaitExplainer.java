@@ -5,9 +5,11 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.Optional;
 import java.util.Set;
 
@@ -124,5 +126,15 @@ public final class WaitExplainer {
                 .flatMap(entry -> records.failureOf(entry.requests()))
                 .map(failure -> failure.limits().excluded())
                 .orElse(Set.of());
+    }
+
+    /** Names the minimum run time for which the growth of a running gang waits, if it does. */
+    public Optional<String> growthObstacle(String uid) {
+        return records.state()
+                .job(uid)
+                .filter(entry -> entry.state() == JobState.RUNNING && entry.wantsMore())
+                .filter(entry ->
+                        JobFacts.isOwn(entry.job()) && !entry.job().getSpec().getHeld())
+                .flatMap(entry -> reasons.growthObstacle(records, entry));
     }
 }
