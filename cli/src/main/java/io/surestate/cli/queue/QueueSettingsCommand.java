@@ -22,6 +22,7 @@ import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
+import io.surestate.manifest.Quantity;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -162,11 +163,13 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                 .pair(
                                         "Longest domain wait:",
                                         settings.hasMaxDomainWaitMillis()
-                                                ? Ages.length(settings.getMaxDomainWaitMillis())
+                                                ? Quantity.formatDuration(settings.getMaxDomainWaitMillis())
                                                 : "")
                                 .pair(
                                         "Minimum run time:",
-                                        settings.getMinRunMillis() == 0 ? "" : Ages.length(settings.getMinRunMillis()))
+                                        settings.getMinRunMillis() == 0
+                                                ? ""
+                                                : Quantity.formatDuration(settings.getMinRunMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
                                 .pair(

@@ -108,6 +108,8 @@ class JobClassesTest {
                                     .lines())
                             .containsExactlyInAnyOrder("alice", "bob"));
             assertThat(run(cluster, alice, "job explain second")).contains("user alice in class batch");
+            assertThat(run(cluster, cluster.bootstrapToken, "cluster queue --min-run-time=500ms"))
+                    .containsPattern("Minimum run time: +500ms");
             assertThat(run(cluster, cluster.bootstrapToken, "cluster queue --user-fair-share=true --min-run-time=10m"))
                     .containsPattern("Minimum run time: +10m");
             assertThat(run(cluster, alice, "queue --complete")).contains("second");
