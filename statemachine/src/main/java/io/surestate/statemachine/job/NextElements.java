@@ -68,6 +68,11 @@ public final class NextElements {
         return false;
     }
 
+    /** Returns how many elements at most follow a plan that places the last pending ones of this array. */
+    public static int countAfterPlan(Job array) {
+        return window(array, ArrayThrottle.used(array));
+    }
+
     /** Creates the elements that follow these jobs, which a plan has placed, except in the arrays for which there is no room. */
     public static void afterPlan(StateTransaction txn, List<String> placed, Collection<String> withoutRoom) {
         Set<String> arrays = new TreeSet<>();
@@ -79,7 +84,7 @@ public final class NextElements {
         withoutRoom.forEach(arrays::remove);
         for (String uid : arrays) {
             Job array = txn.state().job(uid).orElseThrow().job();
-            create(txn, array, window(array, ArrayThrottle.used(array)));
+            create(txn, array, countAfterPlan(array));
         }
     }
 

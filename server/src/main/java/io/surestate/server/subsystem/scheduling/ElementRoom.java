@@ -28,7 +28,7 @@ final class ElementRoom {
         for (String uid : arrays) {
             Job array = state.job(uid).orElseThrow().job();
             Footprint one = Footprint.ofSubmitted(array);
-            int count = NextElements.window(array, array.getStatus().getArray().getActive());
+            int count = NextElements.countAfterPlan(array);
             Footprint more = granted.plus(new Footprint(count * one.jobs(), count * one.tasks(), count * one.bytes()));
             String owner = array.getPrincipal();
             boolean fits = state.heapBytes() + more.bytes() <= stateBytesMax
