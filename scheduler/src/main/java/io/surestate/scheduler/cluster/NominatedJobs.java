@@ -90,6 +90,7 @@ final class NominatedJobs {
             parts.scheduler().undo();
         }
         return enough.map(gang -> gang.toBuilder()
+                .setSupersede(true)
                 .setPredictedRunMillis(job.getStatus().getPredictedRunMillis())
                 .build());
     }

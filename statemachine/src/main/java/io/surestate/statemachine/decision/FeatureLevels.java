@@ -297,8 +297,11 @@ public final class FeatureLevels {
     /** Apply creates the next elements of an array before another job can take their turn, and they wait from its submission. */
     public static final int NEXT_ELEMENTS = 13;
 
-    /** A gang that restarts in place keeps the nodes of an advance reservation until its window begins. */
+    /** A gang that restarts in place keeps the nodes of an advance reservation until its window begins, unless the scheduler finds others. */
     public static final int STAYS_UNTIL_WINDOW = 13;
+
+    /** While a node of a nominated job is occupied, a command checks only the nominations on the nodes that it has changed. */
+    public static final int LOCAL_NOMINATION_CHECKS = 13;
 
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;

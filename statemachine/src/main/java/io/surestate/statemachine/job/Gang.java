@@ -50,7 +50,7 @@ public final class Gang {
 
     /** @param lost whether the gang must do without the task's place on its node */
     private static void ended(StateTransaction txn, Task task, boolean denied, boolean lost) {
-        JobAllocations.withdrawGrowth(txn, task.getJobUid(), "a task of the gang has ended");
+        JobEdit.withdrawGrowth(txn, task.getJobUid(), "a task of the gang has ended");
         JobEntry entry = entry(txn, task.getJobUid());
         if (entry.state() == JobState.RUNNING) {
             endedWhileRunning(txn, withStart(txn, entry, task), task, denied);

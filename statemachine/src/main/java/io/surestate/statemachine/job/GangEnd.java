@@ -82,6 +82,7 @@ public final class GangEnd {
                 .setPlannedStop(false)
                 .clearPreemptedUntilMillis()
                 .setNotBeforeMillis(notBeforeMillis);
+        InPlaceRestart.offerMove(txn, entry, edit);
         endRun(txn, edit, entry.tasks(), false);
         if (txn.hasLevel(FeatureLevels.EARLIER_ATTEMPTS)) {
             edit.status().setEarlierAttemptsMillis(job.getStatus().getEarlierAttemptsMillis() + allocatedFor(txn, job));

@@ -125,11 +125,22 @@ public final class InPlaceRestart {
                 && !ReservedNodes.isClosed(txn, entry.job(), allocation.getNode());
     }
 
-    /** Whether the job is complete and past its backoff, or does not restart in place. */
+    /** Gives the scheduler a moment to move a gang whose old tasks have ended off the nodes of a coming reservation. */
+    static void offerMove(StateTransaction txn, JobEntry entry, JobEdit edit) {
+        if (txn.hasLevel(FeatureLevels.STAYS_UNTIL_WINDOW)
+                && entry.state().restartsInPlace()
+                && ReservedNodes.areReachedBy(txn, entry.job())) {
+            edit.status().getRestartBuilder().setMoveUntilMillis(txn.timeMillis() + JobLimits.SUSPECT_WAIT_MILLIS);
+        }
+    }
+
+    /** Whether the job is complete and waits for neither its backoff nor a move, or does not restart in place. */
     public static boolean mayStart(Job job) {
         JobStatus status = job.getStatus();
         return !JobState.of(job).restartsInPlace()
-                || (status.getRestart().getMissingTasks() == 0 && status.getNotBeforeMillis() == 0);
+                || (status.getRestart().getMissingTasks() == 0
+                        && status.getRestart().getMoveUntilMillis() == 0
+                        && status.getNotBeforeMillis() == 0);
     }
 
     /** Drops the nominations that have become useless, uses spares, and counts the tasks that are still missing. */
@@ -277,10 +288,14 @@ public final class InPlaceRestart {
         if (status.getNotBeforeMillis() != 0) {
             return status.getNotBeforeMillis();
         }
-        return status.getRestart().getMissingTasks() > 0 ? status.getRestart().getWaitUntilMillis() : JobTimers.NEVER;
+        RestartStatus restart = status.getRestart();
+        if (restart.getMissingTasks() > 0) {
+            return restart.getWaitUntilMillis();
+        }
+        return restart.getMoveUntilMillis() != 0 ? restart.getMoveUntilMillis() : JobTimers.NEVER;
     }
 
-    /** Ends the backoff, or else the wait: the gang then uses its suspect nodes, or is requeued if they do not complete it. */
+    /** Ends the backoff, or else the wait: the gang then uses its suspect and reserved nodes, or is requeued if they do not complete it. */
     public static void timeIsUp(StateTransaction txn, Job job) {
         JobEdit edit = new JobEdit(txn, job);
         if (job.getStatus().getNotBeforeMillis() != 0) {
@@ -288,7 +303,7 @@ public final class InPlaceRestart {
             edit.commit();
             return;
         }
-        edit.status().getRestartBuilder().clearSuspectNodes();
+        edit.status().getRestartBuilder().clearSuspectNodes().clearMoveUntilMillis();
         edit.commit();
         review(txn, job.getUid(), nomination -> false);
         if (!mayStart(entry(txn, job.getUid()).job())) {

@@ -62,6 +62,10 @@ public final class JobAllocations {
     /** Records that a plan has nominated missing tasks of a gang that restarts in place. */
     public static void replaced(StateTransaction txn, JobEntry entry, List<Allocation> replacements) {
         JobEdit edit = new JobEdit(txn, entry.job());
+        if (entry.wantsToMove()) {
+            // The scheduler has either moved the gang or found no room for that.
+            edit.status().getRestartBuilder().clearMoveUntilMillis();
+        }
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_NOMINATED,
                 Tasks.cut(Words.counted(replacements.size(), "replacement") + " on "
@@ -216,13 +220,6 @@ public final class JobAllocations {
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, Tasks.cut(reason));
         edit.commit();
-    }
-
-    /** Withdraws the nominations of a job that runs, if it has any. */
-    static void withdrawGrowth(StateTransaction txn, String uid, String reason) {
-        if (txn.state().job(uid).orElseThrow().awaitsGrowth()) {
-            withdraw(txn, uid, reason);
-        }
     }
 
     /** Releases the allocations without changing the job. */

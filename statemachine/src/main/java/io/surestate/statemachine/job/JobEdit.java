@@ -144,15 +144,27 @@ public final class JobEdit {
         return done;
     }
 
+    /** Withdraws the nominations of a job that runs, if it has any. */
+    static void withdrawGrowth(StateTransaction txn, String uid, String reason) {
+        txn.state().job(uid).filter(JobEntry::awaitsGrowth).ifPresent(entry -> {
+            JobEdit edit = new JobEdit(txn, entry.job());
+            edit.withdrawGrowth(reason);
+            edit.commit();
+        });
+    }
+
+    private void withdrawGrowth(String reason) {
+        JobAllocations.release(txn, job.getUid(), reason);
+        event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, reason);
+    }
+
     /** Nominations for growth suit only the gang that was planned for, and must not pass for those of its next attempt. */
     private void withdrawOutdatedGrowth() {
         Optional<JobEntry> before = txn.state().job(job.getUid()).filter(JobEntry::awaitsGrowth);
         if (before.isPresent()) {
             boolean stops = JobState.of(status()) != JobState.RUNNING;
             if (stops || before.get().job().getGeneration() != job.getGeneration()) {
-                String reason = stops ? "the gang stops" : "the gang has changed";
-                JobAllocations.release(txn, job.getUid(), reason);
-                event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, reason);
+                withdrawGrowth(stops ? "the gang stops" : "the gang has changed");
             }
         }
     }

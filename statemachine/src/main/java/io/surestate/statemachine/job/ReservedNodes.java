@@ -24,6 +24,17 @@ final class ReservedNodes {
         long limit = txn.hasLevel(FeatureLevels.STAYS_UNTIL_WINDOW)
                 ? 1
                 : job.getSpec().getTimeLimitMillis();
+        return meetsWindow(txn, job, node, limit);
+    }
+
+    /** Returns whether an attempt that starts now on the job's nominations could reach a window that does not admit it. */
+    static boolean areReachedBy(StateTransaction txn, Job job) {
+        return txn.state().nominatedFor(job.getUid()).stream()
+                .anyMatch(kept ->
+                        meetsWindow(txn, job, kept.getNode(), job.getSpec().getTimeLimitMillis()));
+    }
+
+    private static boolean meetsWindow(StateTransaction txn, Job job, String node, long limit) {
         SchedulingPolicy policy = txn.state().policy();
         return policy.reservations().stream()
                 .filter(reservation -> Collections.binarySearch(reservation.getNodesList(), node) >= 0)

@@ -61,7 +61,7 @@ final class SpareFailover {
         StateTransaction branch = txn.branch();
         Optional<Allocation> spare = spare(branch, entry, open, near);
         spare.ifPresent(allocation -> {
-            JobAllocations.withdrawGrowth(branch, open.getJobUid(), "a spare has joined the gang");
+            JobEdit.withdrawGrowth(branch, open.getJobUid(), "a spare has joined the gang");
             take(branch, open, allocation);
             NodeEntry node = branch.state().node(allocation.getNode()).orElseThrow();
             boolean ofCluster = branch.state().consumables().free().covers(ConsumableTable.of(allocation.getClaim()));

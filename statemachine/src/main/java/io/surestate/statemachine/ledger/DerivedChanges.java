@@ -2,7 +2,6 @@ package io.surestate.statemachine.ledger;
 
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.HoldState;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NodeState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
@@ -109,11 +108,10 @@ public final class DerivedChanges {
         Set<String> names = new TreeSet<>();
         for (Change change : txn.changes()) {
             if (change instanceof Change.JobPut put
-                    && (put.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED
-                            || txn.state()
-                                    .job(put.job().getUid())
-                                    .filter(JobEntry::awaitsGrowth)
-                                    .isPresent())) {
+                    && txn.state()
+                            .job(put.job().getUid())
+                            .filter(JobEntry::awaitsNominations)
+                            .isPresent()) {
                 txn.state().nominatedFor(put.job().getUid()).forEach(allocation -> names.add(allocation.getNode()));
             }
         }

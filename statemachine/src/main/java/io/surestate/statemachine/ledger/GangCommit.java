@@ -83,17 +83,19 @@ final class GangCommit {
     /** A complete gang that restarts in place may give nominations up for others. */
     private static boolean exchanges(StateTransaction txn, JobEntry entry, GangPlacement gang) {
         return txn.hasLevel(FeatureLevels.SUPERSEDED_NOMINATIONS)
+                && gang.getSupersede()
                 && entry.state() == JobState.NOMINATED_IN_PLACE
                 && gang.getEvictionsCount() > 0;
     }
 
-    /** Whether the gang can be nominated. One that runs can while no task has ended, except for a hold. */
+    /** Whether the gang can be nominated. One that runs can on request while no task has ended, except for a hold. */
     private static boolean mayWait(StateTransaction txn, GangPlacement gang, CommitContext commitContext) {
         if (!runs(txn, gang)) {
             return true;
         }
         JobEntry entry = txn.state().job(gang.getJobUid()).orElseThrow();
         return txn.hasLevel(FeatureLevels.NOMINATED_GROWTH)
+                && gang.getNominateGrowth()
                 && commitContext.state() == AllocationState.ALLOCATION_STATE_BOUND
                 && entry.state() == JobState.RUNNING
                 && entry.finalTasks() == 0;
@@ -191,7 +193,7 @@ final class GangCommit {
                     ConflictKind.CONFLICT_KIND_JOB,
                     "job",
                     gang.getJobUid(),
-                    "one without nominations, or a gang without nominate and evictions");
+                    "one without nominations, or a gang with supersede, and without nominate and evictions");
         }
         JobEntry limited = conflicts.none() ? withTimeLimit(withPartition(entry)) : entry;
         if (conflicts.none()) {
@@ -202,7 +204,9 @@ final class GangCommit {
     /** Only a gang that is bound at once and stops nobody supersedes nominations, so a repeated plan finds no further victims. */
     private JobEntry withoutNominations(JobEntry entry) {
         if (!txn.hasLevel(FeatureLevels.SUPERSEDED_NOMINATIONS)
-                || !(entry.state() == JobState.NOMINATED || entry.awaitsGrowth())
+                || !gang.getSupersede()
+                || !entry.awaitsNominations()
+                || entry.state().restartsInPlace()
                 || state != AllocationState.ALLOCATION_STATE_BOUND
                 || gang.getNominate()
                 || gang.getEvictionsCount() > 0) {

@@ -3,7 +3,6 @@ package io.surestate.statemachine.ledger;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
@@ -13,6 +12,7 @@ import io.surestate.statemachine.job.RetainedAttachments;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
 import io.surestate.statemachine.state.value.AllocationStates;
@@ -22,7 +22,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Binds or withdraws nominated gangs, oldest first. A gang is bound in the command that frees its last resource, and
@@ -36,12 +38,42 @@ final class Nominations {
         nodes.forEach(node -> withdrawWhatCannotFit(txn, node));
         withdrawWhatCannotFit(txn);
         TreeMap<String, Allocation> gangs = new TreeMap<>();
+        Set<String> harmed = new TreeSet<>();
         for (String node : nodes) {
             gangs.putAll(gangsOn(txn.state(), node));
+            txn.state().node(node).orElseThrow().allocations().stream()
+                    .filter(one -> AllocationStates.isNomination(one) && isUseless(txn, one))
+                    .forEach(one -> harmed.add(gangKey(one)));
         }
-        for (Allocation member : gangs.values()) {
-            settle(txn, member);
-        }
+        gangs.forEach((key, member) -> {
+            if (harmed.contains(key) || !isStillBlocked(txn, member)) {
+                settle(txn, member);
+            }
+        });
+    }
+
+    /** Looks for one node that is still occupied, so that the report of each victim does not cost a walk through the whole gang. */
+    private static boolean isStillBlocked(StateTransaction txn, Allocation member) {
+        ClusterState state = txn.state();
+        String uid = member.getTask().getJobUid();
+        return txn.hasLevel(FeatureLevels.LOCAL_NOMINATION_CHECKS)
+                && state.job(uid)
+                        .filter(entry ->
+                                entry.awaitsNominations() && !entry.state().restartsInPlace())
+                        .isPresent()
+                && state.anyNominatedNode(
+                        uid,
+                        member.getNode(),
+                        name -> isOccupied(state.node(name).orElseThrow(), uid));
+    }
+
+    private static boolean isOccupied(NodeEntry node, String uid) {
+        return !node.unoccupied()
+                .covers(node.allocations().stream()
+                        .filter(one -> AllocationStates.isNomination(one)
+                                && one.getTask().getJobUid().equals(uid))
+                        .map(one -> Amounts.of(one.getClaim()))
+                        .reduce(Amounts.NOTHING, Amounts::plus));
     }
 
     /** A node that shrank keeps the nominations that still fit, oldest first. */
@@ -150,8 +182,7 @@ final class Nominations {
     private static boolean waits(ClusterState state, Allocation member) {
         return !member.hasTask()
                 || state.job(member.getTask().getJobUid())
-                        .filter(entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED
-                                || entry.awaitsGrowth())
+                        .filter(JobEntry::awaitsNominations)
                         .isPresent();
     }
 

@@ -6,6 +6,9 @@ import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
 /**
@@ -122,6 +125,29 @@ record AllocationIndex(TreePSet<Entry> entries) {
             next = entries.ceiling(new Entry(next.owner() + '\0', "", ""));
         }
         return uids;
+    }
+
+    /**
+     * Returns whether one of the owner's nodes passes the test. The search spreads from this node to both sides, so if n nodes cease to
+     * pass one by one, in whichever order, the searches from each of them take n log n tests together.
+     */
+    boolean anyNodeAround(String owner, String node, Predicate<String> test) {
+        Optional<String> above = nodeOf(owner, entries.ceiling(new Entry(owner, node, "")));
+        Optional<String> below = nodeOf(owner, entries.lower(new Entry(owner, node, "")));
+        while (above.isPresent() || below.isPresent()) {
+            if (above.filter(test).isPresent() || below.filter(test).isPresent()) {
+                return true;
+            }
+            above = above.flatMap(last -> nodeOf(owner, entries.ceiling(new Entry(owner, last + '\0', ""))));
+            below = below.flatMap(last -> nodeOf(owner, entries.lower(new Entry(owner, last, ""))));
+        }
+        return false;
+    }
+
+    private static Optional<String> nodeOf(String owner, @Nullable Entry entry) {
+        return Optional.ofNullable(entry)
+                .filter(one -> one.owner().equals(owner))
+                .map(Entry::node);
     }
 
     Collection<Entry> of(String owner) {

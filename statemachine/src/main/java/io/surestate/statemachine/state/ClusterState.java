@@ -22,6 +22,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 
 /**
  * Holds the live state of a cluster at one revision, which is the index of the last applied log entry. That is its jobs
@@ -265,6 +266,11 @@ public final class ClusterState {
     /** Returns a job's nominations, by node, then by id. */
     public List<Allocation> nominatedFor(String jobUid) {
         return owned(AllocationIndex.ofNominatedJob(jobUid));
+    }
+
+    /** Returns whether a node with a nomination of the job passes the test. It begins with the names next to this node's. */
+    public boolean anyNominatedNode(String jobUid, String near, Predicate<String> test) {
+        return nodes.byOwner().anyNodeAround(AllocationIndex.ofNominatedJob(jobUid), near, test);
     }
 
     /** Returns the uids of the jobs that have nominations, in whichever phase, the oldest first. */

@@ -150,9 +150,15 @@ public final class JobEntry {
                 && job.getStatus().getRestart().getMissingTasks() > 0;
     }
 
-    /** Whether the gang wants replacements, or runs below its desired tasks or spares while no task has ended and no growth is nominated. */
+    /** Whether the gang restarts in place, and would rather leave the nodes of a coming reservation. */
+    public boolean wantsToMove() {
+        return state() == JobState.NOMINATED_IN_PLACE
+                && job.getStatus().getRestart().getMoveUntilMillis() != 0;
+    }
+
+    /** Whether the gang wants replacements or a move, or runs below its desired tasks or spares while no task has ended and no growth is nominated. */
     public boolean wantsMore() {
-        return wantsReplacements() || wantsToGrow();
+        return wantsReplacements() || wantsToMove() || wantsToGrow();
     }
 
     private boolean wantsToGrow() {
@@ -168,6 +174,11 @@ public final class JobEntry {
     /** Whether the gang runs, and has nominations for further tasks or spares. */
     public boolean awaitsGrowth() {
         return nominations > 0 && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+    }
+
+    /** Whether the job's nominations are bound once their resources are free. Those of a gang that still stops are not. */
+    public boolean awaitsNominations() {
+        return job.getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED || awaitsGrowth();
     }
 
     /** Whether fewer tasks are allocated than desired. */

@@ -131,7 +131,7 @@ class SenioritiesTest {
         site.run("other", "n3");
 
         site.commit(site.preempting(uid, 0, "n3", "n4"));
-        site.commit(site.gang(uid, 0, "n5", "n6"));
+        site.commit(site.gang(uid, 0, "n5", "n6").setSupersede(true));
 
         assertNew("n5", "n6");
     }
@@ -145,7 +145,7 @@ class SenioritiesTest {
         site.commit(move(site, uid, "n1", "n2"));
         site.stopped(uid);
 
-        site.commit(site.gang(uid, 0, "n3"));
+        site.commit(site.gang(uid, 0, "n3").setSupersede(true));
 
         assertThat(places("n3")).isEqualTo(first);
     }

@@ -8,6 +8,7 @@ import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.PlanConflict;
+import io.surestate.api.v1.PlanResult;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.Envelope;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -103,7 +104,8 @@ class PreemptingTakersTest {
             assertThat(old.propose(old.preempting(runs, 1, "n2")).getCommittedList())
                     .isEmpty();
             old.commit(old.preempting(waits, 0, "n2"));
-            assertThat(old.propose(old.gang(waits, 0, "n3")).getCommittedList()).isEmpty();
+            assertThat(old.propose(old.gang(waits, 0, "n3").setSupersede(true)).getCommittedList())
+                    .isEmpty();
         }
     }
 
@@ -173,6 +175,7 @@ class PreemptingTakersTest {
         site.commit(site.preempting(waits, 0, "n5"));
 
         assertThat(Stream.of(site.preempting(runs, 2, "n6"), site.preempting(waits, 0, "n6"))
+                        .map(gang -> gang.setSupersede(true))
                         .flatMap(gang -> site.propose(gang).getConflictsList().stream()))
                 .extracting(PlanConflict::getKind)
                 .containsExactly(ConflictKind.CONFLICT_KIND_JOB, ConflictKind.CONFLICT_KIND_JOB);
@@ -183,7 +186,7 @@ class PreemptingTakersTest {
     void growthOnFreeNodesSupersedesTheNominations() {
         String uid = growing();
 
-        site.commit(site.gang(uid, 2, "n3"));
+        site.commit(site.gang(uid, 2, "n3").setSupersede(true));
 
         assertThat(site.nodes(uid)).containsExactly("n1", "n2", "n3");
         assertThat(nominated(uid)).isEmpty();
@@ -194,11 +197,12 @@ class PreemptingTakersTest {
         String uid = cluster.submit("urgent", spec(2, 2, 0).build()).getUid();
         site.commit(site.preempting(uid, 0, "n1", "n7"));
 
-        assertThat(site.propose(site.gang(uid, 0, "n1", "n8")).getCommittedList())
+        assertThat(site.propose(site.gang(uid, 0, "n1", "n8").setSupersede(true))
+                        .getCommittedList())
                 .isEmpty();
         assertThat(nominated(uid)).containsExactly("n1", "n7");
 
-        site.commit(site.gang(uid, 0, "n1", "n2"));
+        site.commit(site.gang(uid, 0, "n1", "n2").setSupersede(true));
         assertThat(site.nodes(uid)).containsExactly("n1", "n2");
         assertThat(nominated(uid)).isEmpty();
     }
@@ -231,8 +235,9 @@ class PreemptingTakersTest {
         String uid = replacing();
         pass(10_000, uid);
 
-        site.commit(
-                site.gang(uid, 1, "n3").addEvictions(Plans.evict(site.on("n7").get(1))));
+        site.commit(site.gang(uid, 1, "n3")
+                .setSupersede(true)
+                .addEvictions(Plans.evict(site.on("n7").get(1))));
 
         assertThat(site.nodes(uid)).containsExactly("n1", "n3");
     }
@@ -266,5 +271,36 @@ class PreemptingTakersTest {
         cluster.report(cluster.task(uid, 0), TaskState.TASK_STATE_CANCELLED);
 
         assertThat(site.nodes(urgent)).containsExactly("n1");
+    }
+
+    @Test
+    void aPlanWithoutTheFieldsOfItsLevelGetsTheConflictsOfTheLevelBelow() {
+        assertThat(conflictsOfPlainPlans(FeatureLevels.NEWEST))
+                .hasSize(3)
+                .isEqualTo(conflictsOfPlainPlans(FeatureLevels.NOMINATED_GROWTH - 1));
+    }
+
+    /** Proposes growth that would have to wait, and other nodes for a nominated job and for a complete restart. */
+    private static List<PlanConflict> conflictsOfPlainPlans(int level) {
+        try (WholeNodes own = new WholeNodes(level)) {
+            own.run("victim", "n2");
+            String runs = own.run("train", spec(1, 2, 0), "n1");
+            String waits = own.cluster.submit("urgent", spec(1, 1, 0).build()).getUid();
+            PlanResult growth = own.propose(own.preempting(runs, 1, "n2").clearNominateGrowth());
+            assertThat(growth.getCommittedList()).isEmpty();
+            own.commit(own.preempting(waits, 0, "n2"));
+            PlanResult start = own.propose(own.gang(waits, 0, "n3"));
+
+            own.run("other", "n6");
+            String restarts = own.run("restarts", spec(2, 2, 0), "n4", "n5");
+            own.cluster.loseNode("n5");
+            own.stopped(restarts);
+            own.commit(own.preempting(restarts, 1, "n6"));
+            PlanResult restart = own.propose(own.gang(restarts, 1, "n7")
+                    .addEvictions(Plans.evict(own.on("n6").get(1))));
+            return Stream.of(growth, start, restart)
+                    .flatMap(result -> result.getConflictsList().stream().limit(1))
+                    .toList();
+        }
     }
 }

@@ -104,7 +104,9 @@ final class PreemptionPlan {
     /** Adds a claimant with its evictions as one gang, so that nothing is evicted unless it gets its resources. Returns false if there is no room. */
     boolean add(Claimant claimant, Preemption preemption) {
         VictimSet victims = preemption.victims();
-        GangPlacement.Builder gang = preemption.placement().toBuilder().setNominate(true);
+        GangPlacement.Builder gang = preemption.placement().toBuilder()
+                .setNominate(true)
+                .setNominateGrowth(claimant.kind() == Claimant.Kind.GROWTH);
         List<Allocation> ended = new ArrayList<>();
         for (RunningGang victim : victims.gangs()) {
             boolean byPriority = victim.job.getTenant().equals(claimant.job().getTenant())
