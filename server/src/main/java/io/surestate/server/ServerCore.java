@@ -1,7 +1,6 @@
 package io.surestate.server;
 
 import io.surestate.log.v1.InitCluster;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.controller.ClusterInit;
 import io.surestate.server.controller.ControllerContext;
@@ -137,8 +136,7 @@ public final class ServerCore {
                 at.historyReader(),
                 agents.telemetry(),
                 at.memory().liveState());
-        migration = new MigrationLoop(
-                leading, DefaultScheduler.probing(), scheduling, agents.telemetry(), at.migrationWorker());
+        migration = new MigrationLoop(leading, scheduling, agents.telemetry(), at.migrationWorker());
         controllers = new ControllerManager(
                 leading,
                 List.of(

@@ -3,10 +3,10 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -22,6 +22,7 @@ import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Moves a running elastic gang whose broken slice cannot leave it, as when the other tasks meet in that slice. That restarts the gang,
@@ -42,7 +43,9 @@ record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
         List<Allocation> held = JobFacts.allocations(state, entry);
         List<Allocation> tasks =
                 held.stream().filter(one -> !AllocationStates.isSpare(one)).toList();
-        long whole = tasksOfWholeSlices(entry, tasks);
+        long whole = entry.job().getSpec().getGroupsList().stream()
+                .mapToInt(group -> JobFacts.tasksOf(group, tasks))
+                .sum();
         if (whole == tasks.size()
                 || entry.count(TaskState.TASK_STATE_SUCCEEDED) > 0
                 || !held.stream()
@@ -52,33 +55,24 @@ record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
         TenantUsage usage = tracker.usage().overlay();
         QuotaAccounts accounts = tracker.rules().accounts(entry.job());
         usage.add(accounts, tracker.held(held), -1, 0);
-        scheduler.show(PlacementViews.without(state, signals, PlacementView.Reserved.NOTHING, entry));
-        return open.place(scheduler, Claimant.moving(tracker, entry.job()), usage)
-                .placement()
+        return Stream.of(open.windowsAhead(entry.job()), List.<Window>of())
+                .distinct()
+                .flatMap(avoided -> {
+                    scheduler.show(PlacementViews.without(state, signals, PlacementView.Reserved.NOTHING, entry));
+                    return open
+                            .placeOutside(avoided, scheduler, Claimant.moving(tracker, entry.job()), usage.overlay())
+                            .placement()
+                            .stream();
+                })
                 .filter(placed -> placed.getPlacementsList().stream()
                                 .filter(one -> entry.task(one.getGroup(), one.getIndex())
                                         .isPresent())
                                 .count()
                         >= whole)
+                .findFirst()
                 .map(placed -> placed.toBuilder()
                         .setMove("a slice has lost a task")
                         .addAllEvictions(JobFacts.evictions(tasks, ""))
                         .build());
-    }
-
-    /** Counts the tasks that the gang would have if its slices were complete. */
-    private static long tasksOfWholeSlices(JobEntry entry, List<Allocation> tasks) {
-        long whole = 0;
-        for (TaskGroup group : entry.job().getSpec().getGroupsList()) {
-            int size = Math.max(1, group.getTopology().getSliceTasks());
-            whole += size
-                    * tasks.stream()
-                            .map(Allocation::getTask)
-                            .filter(task -> task.getGroup().equals(group.getName()))
-                            .map(task -> task.getIndex() / size)
-                            .distinct()
-                            .count();
-        }
-        return whole;
     }
 }

@@ -29,7 +29,10 @@ import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The built-in scheduler on the real state machine. Each task takes a whole node. */
 class RestartInPlaceTest {
@@ -280,7 +283,7 @@ class RestartInPlaceTest {
     }
 
     @Test
-    void itKeepsItsNodesUntilAReservationBegins() {
+    void theNewTimeLimitDoesNotReachIntoAReservation() {
         Job.Builder job = train(2);
         job.getSpecBuilder().setTimeLimitMillis(60 * MINUTE);
         List<String> nodes = start(3, job);
@@ -292,9 +295,70 @@ class RestartInPlaceTest {
         pass(30 * MINUTE);
         cluster.fail("train", CRASH);
         pass(1_000);
+        assertThat(cluster.nodesOf("train")).hasSize(2).startsWith(nodes.get(0)).doesNotContain(nodes.get(1));
+    }
+
+    @Test
+    void withoutOtherRoomItKeepsItsNodesUntilAReservationBegins() {
+        List<String> nodes = start(2, train(2));
+        reserveInAnHour(nodes.get(1));
+        cluster.fail("train", CRASH);
+        pass(1_000);
+        assertThat(RestartReason.of(job()))
+                .hasValueSatisfying(why -> assertThat(why).contains("coming reservation"));
+        pass(JobLimits.SUSPECT_WAIT_MILLIS);
         assertThat(cluster.nodesOf("train")).isEqualTo(nodes);
-        pass(40 * MINUTE);
+        pass(60 * MINUTE);
         assertThat(cluster.preemptions).containsExactly(List.of("", "train"));
+    }
+
+    private void reserveInAnHour(String... nodes) {
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("maintenance")
+                .addAllNodes(Stream.of(nodes).sorted().toList())
+                .setStartMillis(cluster.now() + 60 * MINUTE)
+                .setDurationMillis(MINUTE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 1"})
+    void anElasticGangAndOneWithASpareLeaveAComingReservationWhole(int min, int spares) {
+        Job.Builder job = train(2);
+        job.getSpecBuilder().getGroupsBuilder(0).setMinCount(min).setSpares(spares);
+        List<String> nodes = start(3, job);
+        reserveInAnHour(nodes.get(1));
+        cluster.fail("train", CRASH);
+        pass(1_000);
+        assertThat(cluster.nodesOf("train")).hasSize(2).startsWith(nodes.get(0)).doesNotContain(nodes.get(1));
+    }
+
+    @Test
+    void aSliceLeavesAComingReservationWithTheTasksThatShareItsRack() {
+        for (int i = 0; i < 4; i++) {
+            NodeSpec.Builder spec = NodeSpec.newBuilder().setMemoryBytes(1L << 30);
+            spec.addNumaBuilder().addCoreIds(0);
+            spec.addDomainsBuilder().setLevel("rack").setName("r" + i / 2);
+            cluster.cluster.register("n" + i, spec.build());
+        }
+        Job.Builder job = train(2);
+        TaskGroup.Builder group = job.getSpecBuilder().getGroupsBuilder(0);
+        group.getResourcesBuilder().clearDevices().setCpuMillicores(1_000);
+        group.getTopologyBuilder().setSliceTasks(2).setSliceLevel("rack");
+        cluster.run(job);
+        List<String> nodes = cluster.nodesOf("train");
+        reserveInAnHour(nodes.get(1));
+        cluster.fail("train", CRASH);
+        pass(1_000);
+        assertThat(cluster.nodesOf("train")).hasSize(2).doesNotContainAnyElementsOf(nodes);
+    }
+
+    @Test
+    void aReplacementEntersTheGangsComingReservationAtOnceIfNothingElseIsFree() {
+        List<String> nodes = start(3, train(2));
+        reserveInAnHour("h-0", "h-1", "h-2");
+        lose(nodes.get(1));
+        pass(0);
+        assertThat(cluster.nodesOf("train")).hasSize(2).startsWith(nodes.get(0)).doesNotContain(nodes.get(1));
     }
 
     @Test

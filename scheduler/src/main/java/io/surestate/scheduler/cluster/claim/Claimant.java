@@ -41,7 +41,9 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
         GROWTH,
 
         /** A gang replaces tasks or moves after a fault, and its time limit begins anew. */
-        RESTART
+        RESTART,
+        /** A gang leaves a drained or unhealthy node. It works until then, and its time limit begins anew. */
+        MIGRATION
     }
 
     /** Returns the claim of a queued job. */
@@ -77,6 +79,12 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
     public static Claimant moving(UsageTracker tracker, Job job) {
         PendingGang gang = gang(tracker, job, job.getSpec(), List.of(), SuspectNodes.forGrowth(job));
         return new Claimant(Kind.RESTART, job, gang, tracker.rules().accounts(job), JobFacts.limit(job), 0);
+    }
+
+    /** Returns the claim of a running gang that must leave one of its nodes. */
+    public static Claimant migrating(UsageTracker tracker, Job job) {
+        PendingGang gang = gang(tracker, job, JobFacts.toPlace(job), List.of(), Set.of());
+        return new Claimant(Kind.MIGRATION, job, gang, tracker.rules().accounts(job), JobFacts.limit(job), 0);
     }
 
     /** Returns the claim of a gang that restarts in place, for its minimum size. Further tasks and spares join once it runs. */

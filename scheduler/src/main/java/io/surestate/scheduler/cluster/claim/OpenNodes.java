@@ -15,8 +15,10 @@ import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.LinkedHashSet;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Says what a {@link Claimant} may use, given the advance reservations and what is kept for queued jobs. A start yields to all that the
- * pass has reserved ahead of it. Growth yields to the jobs of at least its priority, and a restart, whose other nodes are idle
+ * pass has reserved ahead of it. Growth and a migration yield to the jobs of at least their priority, and a restart, whose other nodes are idle
  * meanwhile, only to those of a higher one. Valid for one plan.
  *
  * @param quota is what the last pass has reserved of quotas and class limits
@@ -99,13 +101,18 @@ public record OpenNodes(
         }
         JobEntry entry = state.job(claimant.job().getUid()).orElseThrow();
         scope = tracker.imex().narrowForGrowth(state, entry, scope);
-        if (claimant.kind() == Claimant.Kind.RESTART) {
+        if (claimant.kind() != Claimant.Kind.GROWTH) {
             return scope;
         }
         for (AwaitedNodes kept : awaited) {
             scope = yields(claimant, kept.job()) ? scope.filter(kept.nodes().negate()) : scope;
         }
         return withinDomainWait(entry, scope);
+    }
+
+    /** Returns its {@link #scope} without the nodes of these windows. */
+    public NodeScope scopeOutside(List<Window> avoided, Claimant claimant) {
+        return avoided.isEmpty() ? scope(claimant) : scope(claimant).with(new ReservationFilter(avoided));
     }
 
     /** Returns a test that passes for all nodes of its {@link #scope} that could hold one of its tasks, and for few others. */
@@ -145,25 +152,33 @@ public record OpenNodes(
         return switch (claimant.kind()) {
             case START -> calendar.closedTo(path, claimant.millis(), JobFacts.needs(JobFacts.toPlace(job)));
             case GROWTH -> calendar.closedTo(path, claimant.millis());
-            case RESTART -> closedToRestart(tracker.state(), calendar, path, job);
+            case RESTART, MIGRATION -> {
+                List<Window> ahead = windowsAhead(job);
+                yield calendar.closedTo(path, claimant.millis()).stream()
+                        .filter(window -> !ahead.contains(window))
+                        .toList();
+            }
         };
     }
 
     /**
-     * Returns the windows that are closed to a job that restarts. One that lies ahead on the job's own nodes is not, since the job could
-     * have stayed until then.
+     * Returns the windows that lie ahead on the nodes of a job that restarts. They are open to it, since it could have stayed until
+     * then, but it should first try to {@link #placeOutside} them.
      */
-    public static List<Window> closedToRestart(
-            ClusterState state, ReservationCalendar calendar, List<String> path, Job job) {
+    public List<Window> windowsAhead(Job job) {
+        ClusterState state = tracker.state();
+        if (calendar.windows().isEmpty() || state.meta().getFeatureLevel() < FeatureLevels.STAYS_UNTIL_WINDOW) {
+            return List.of();
+        }
         List<String> own = Stream.concat(
                         state.job(job.getUid()).stream()
                                 .flatMap(entry -> entry.tasks().stream())
                                 .map(Task::getNode),
                         state.nominatedFor(job.getUid()).stream().map(Allocation::getNode))
                 .toList();
-        return calendar.closedTo(path, JobFacts.limit(job)).stream()
+        return calendar.closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job)).stream()
                 .filter(window ->
-                        window.start() <= calendar.now() || own.stream().noneMatch(window::hasNode))
+                        window.start() > calendar.now() && own.stream().anyMatch(window::hasNode))
                 .toList();
     }
 
@@ -178,7 +193,7 @@ public record OpenNodes(
                 tracker.rules().priority(holder), tracker.rules().priority(claimant.job()));
         return switch (claimant.kind()) {
             case START -> !holder.getUid().equals(claimant.job().getUid());
-            case GROWTH -> ahead >= 0;
+            case GROWTH, MIGRATION -> ahead >= 0;
             case RESTART -> ahead > 0;
         };
     }
@@ -205,8 +220,18 @@ public record OpenNodes(
 
     /** Places a claimant on what is open to it, and adds it to the usage if it fits. */
     public QuotaPlacer.Result place(DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
+        return placeOutside(List.of(), scheduler, claimant, usage);
+    }
+
+    /** Works like {@link #place}, but also keeps off the nodes of these windows. */
+    public QuotaPlacer.Result placeOutside(
+            List<Window> avoided, DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
         QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
-                .place(claimant.gang(), claimant.accounts(), withReservedQuota(claimant, usage), scope(claimant));
+                .place(
+                        claimant.gang(),
+                        claimant.accounts(),
+                        withReservedQuota(claimant, usage),
+                        scopeOutside(avoided, claimant));
         result.placement()
                 .ifPresent(gang -> usage.add(
                         claimant.accounts(), tracker.held(gang), 1, claimant.kind() == Claimant.Kind.START ? 1 : 0));

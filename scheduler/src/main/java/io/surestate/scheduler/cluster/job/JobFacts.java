@@ -203,4 +203,16 @@ public final class JobFacts {
                         .build())
                 .toList();
     }
+
+    /** Counts the tasks of a group among these allocations, without its spares. A broken slice counts whole. */
+    public static int tasksOf(TaskGroup group, List<Allocation> held) {
+        int size = Math.max(1, group.getTopology().getSliceTasks());
+        return size
+                * (int) held.stream()
+                        .map(Allocation::getTask)
+                        .filter(task -> task.getGroup().equals(group.getName()) && task.getIndex() < group.getCount())
+                        .map(task -> task.getIndex() / size)
+                        .distinct()
+                        .count();
+    }
 }

@@ -17,7 +17,7 @@ public final class RestartReason {
     /** Returns the wait code of any nominated job. */
     public static WaitCode code(Job job) {
         JobStatus status = job.getStatus();
-        if (status.getRestart().getMissingTasks() > 0) {
+        if (status.getRestart().getMissingTasks() > 0 || status.getRestart().getMoveUntilMillis() != 0) {
             return WaitCode.WAIT_CODE_REPLACEMENT;
         }
         return InPlaceRestart.mayStart(job) ? WaitCode.WAIT_CODE_NOMINATED : WaitCode.WAIT_CODE_RETRY_BACKOFF;
@@ -30,7 +30,10 @@ public final class RestartReason {
         }
         RestartStatus restart = job.getStatus().getRestart();
         if (restart.getMissingTasks() == 0) {
-            return Optional.of("the end of its backoff; it keeps its nodes");
+            return Optional.of(
+                    restart.getMoveUntilMillis() == 0
+                            ? "the end of its backoff; it keeps its nodes"
+                            : "nodes outside a coming reservation; it keeps its own if none are free");
         }
         String suspects = String.join(", ", restart.getSuspectNodesList());
         return Optional.of("a replacement node for " + Words.counted(restart.getMissingTasks(), "task")

@@ -3,21 +3,14 @@ package io.surestate.server.subsystem.scheduling;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
-import io.surestate.scheduler.AvoidedNodes;
-import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.Schedule;
-import io.surestate.scheduler.Scheduler;
 import io.surestate.scheduler.cluster.job.JobFacts;
-import io.surestate.scheduler.cluster.usage.HungPaths;
-import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
@@ -53,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Migrates gangs of the default scheduler off draining or unhealthy nodes, each with one command that stops it and
  * nominates its new allocations. Driven by replicated state, so a new leader continues. A gang that fits nowhere else
- * keeps running and is retried. The search runs in a planner and changes no field. All else runs on the leader loop, except
+ * keeps running and is retried. The search runs in a planner and changes only its placer. All else runs on the leader loop, except
  * {@link #reason}.
  */
 public final class MigrationLoop implements Controller {
@@ -66,7 +59,7 @@ public final class MigrationLoop implements Controller {
     private final Views views;
     private final ClusterClock clock;
     private final Proposals proposals;
-    private final Scheduler scheduler;
+    private final MigrationPlacer placer = new MigrationPlacer();
     private final SchedulingLoop scheduling;
     private final TelemetryCache telemetry;
     private final Planner planner;
@@ -90,17 +83,11 @@ public final class MigrationLoop implements Controller {
         }
     }
 
-    /** @param scheduler used for this alone, on the worker */
-    public MigrationLoop(
-            ControllerContext at,
-            Scheduler scheduler,
-            SchedulingLoop scheduling,
-            TelemetryCache telemetry,
-            Executor worker) {
+    public MigrationLoop(ControllerContext at, SchedulingLoop scheduling, TelemetryCache telemetry, Executor worker) {
+
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();
-        this.scheduler = scheduler;
         this.scheduling = scheduling;
         this.telemetry = telemetry;
         this.planner = new Planner(name(), at, worker);
@@ -265,28 +252,16 @@ public final class MigrationLoop implements Controller {
     }
 
     private Finding elsewhere(StateView view, JobEntry entry, MigrationCandidate gang, GangPlacement.Builder move) {
-        Job job = entry.job();
-        List<JobSpec> variants = view.state().accelerators().alternatives(JobFacts.toPlace(job));
-        PendingGang pending = new PendingGang(
-                job.getUid(),
-                job.getGeneration(),
-                job.getStatus().getAttempt(),
-                variants,
-                List.of(),
-                false,
-                AvoidedNodes.of(job, Set.of())
-                        .withOversized(JobGrant.of(view.state(), job).oversized())
-                        .withHung(new HungPaths(view.state()).filterFor(job)));
-        PlacementView placementView =
-                PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
-        Schedule schedule = scheduler.place(
-                gang.underPressure() ? withoutPressured(placementView) : placementView, List.of(pending));
-        if (schedule.plan().getGangsCount() == 0) {
-            return Finding.stays(
-                    gang, "fits nowhere else: " + schedule.reasons().getOrDefault(job.getUid(), "nothing is free"));
-        }
-        return Finding.moves(
-                gang, move.addAllPlacements(schedule.plan().getGangs(0).getPlacementsList()));
+        PlacementView offers = PlacementViews.without(view.state(), telemetry, PlacementView.Reserved.NOTHING, entry);
+        MigrationPlacer.Result found = placer.place(
+                view.state(),
+                clock.millis(),
+                scheduling.published(),
+                gang.underPressure() ? withoutPressured(offers) : offers,
+                entry);
+        return found.placements().isEmpty()
+                ? Finding.stays(gang, "fits nowhere else: " + found.reason())
+                : Finding.moves(gang, move.addAllPlacements(found.placements()));
     }
 
     private PlacementView withoutPressured(PlacementView placementView) {

@@ -11,7 +11,6 @@ import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
-import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.ClusterQueue;
@@ -65,7 +64,7 @@ public final class SchedulingLoop implements Controller {
     private static final long LEARN_AFTER_MILLIS = 3_000;
 
     private static final String NO_MORE =
-            ": nothing fits within its topology constraints and quota, or pending jobs come first";
+            "nothing fits within its topology constraints and quota, or pending jobs come first";
 
     private final ControllerContext at;
     private final Planner planner;
@@ -118,7 +117,10 @@ public final class SchedulingLoop implements Controller {
         }
         Optional<JobEntry> growing = view.state().job(job.getUid()).filter(JobEntry::wantsMore);
         if (growing.isPresent()) {
-            return Optional.of((growing.get().wantsTasks() ? "more tasks" : "spares") + NO_MORE);
+            return Optional.of((growing.get().wantsTasks() ? "more tasks" : "spares") + ": "
+                    + published()
+                            .flatMap(queue -> queue.waits().growthObstacle(job.getUid()))
+                            .orElse(NO_MORE));
         }
         if (!JobFacts.isOwn(job)) {
             return Optional.of("a plan of scheduler " + job.getSpec().getScheduler());
@@ -213,15 +215,8 @@ public final class SchedulingLoop implements Controller {
                 .thenCompose(present -> CompletableFuture.supplyAsync(() -> present.read(read), planner::betweenRuns));
     }
 
-    /** Returns what a running job that moves must leave to others. Any thread may call this. */
-    PlacementView.Reserved reservedAgainst(Job job) {
-        ClusterState state = at.views().newest().state();
-        return published()
-                .map(queue -> queue.reservedAgainst(state, job, timestamp(state)))
-                .orElse(PlacementView.Reserved.NOTHING);
-    }
-
-    private Optional<PublishedQueue> published() {
+    /** Returns the queue as of its last pass, if this server leads. Any thread may call this. */
+    Optional<PublishedQueue> published() {
         return worker.map(QueueWorker::published);
     }
 

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
@@ -196,7 +197,21 @@ class MigrationLoopTest {
     }
 
     private void joinWithDevices(String node) {
+        joinWithDevices(node, LoneServer.hello(node, "i", 4).toBuilder());
+    }
+
+    /** Adds a node to an NVLink domain that has a channel for one job. */
+    private void joinDomain(String node, String domain) {
         Hello.Builder hello = LoneServer.hello(node, "i", 4).toBuilder();
+        hello.getSpecBuilder()
+                .setImexChannels(2)
+                .addDomainsBuilder()
+                .setLevel("nvlink")
+                .setName(domain);
+        joinWithDevices(node, hello);
+    }
+
+    private void joinWithDevices(String node, Hello.Builder hello) {
         for (int ordinal = 0; ordinal < 2; ordinal++) {
             hello.getSpecBuilder()
                     .addDevices(Device.newBuilder()
@@ -368,5 +383,91 @@ class MigrationLoopTest {
 
         assertThat(job("train").tasks().get(rank).getState()).isEqualTo(TaskState.TASK_STATE_STOPPING);
         assertThat(status("train").getPhase()).isEqualTo(phase);
+    }
+
+    private void raiseLevel() {
+        propose(Envelope.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.NEWEST)));
+    }
+
+    private void runPair(String name) {
+        Job.Builder job = onDevices(name, false).toBuilder();
+        job.getSpecBuilder().getGroupsBuilder(0).setCount(2);
+        server.submit(job.build());
+        server.advance(200);
+    }
+
+    private List<String> nominated(String name) {
+        return server.state().nominatedFor(job(name).job().getUid()).stream()
+                .map(Allocation::getNode)
+                .toList();
+    }
+
+    @Test
+    void aGangMovesOnlyToADomainThatHasAnImexChannelForIt() {
+        raiseLevel();
+        joinDomain("n1", "a");
+        runPair("train");
+        joinDomain("n2", "b");
+        runPair("other");
+        joinDomain("n3", "b");
+        drain("n1", 0);
+        server.advance(600);
+        assertThat(server.planConflicts()).isEmpty();
+        assertThat(server.core().migration().reason(job("train").job().getUid()))
+                .hasValueSatisfying(
+                        why -> assertThat(why).startsWith("fits nowhere else: ").contains("IMEX"));
+
+        joinDomain("n4", "c");
+        server.advance(600);
+        assertThat(nominated("train")).containsOnly("n4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, n3", "1, n2"})
+    void aGangMovesWithinItsComingReservationOnlyIfNothingElseHasRoom(int coresOutside, String expected) {
+        raiseLevel();
+        join("n1", 2);
+        server.submit(LoneServer.job("train", 1, 2_000));
+        server.advance(200);
+        join("n2", 2);
+        join("n3", coresOutside);
+        Envelope.Builder put = Envelope.newBuilder();
+        put.getCreateReservationBuilder()
+                .getReservationBuilder()
+                .setName("firmware")
+                .addNodes("n1")
+                .addNodes("n2")
+                .setStartMillis(job("train").job().getCreatedMillis() + 3_600_000)
+                .setDurationMillis(60_000);
+        propose(put);
+        drain("n1", 0);
+        server.advance(600);
+        assertThat(nominated("train")).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 2", "2000, 2", "3000, 3"})
+    void aMoveTakesAGangNoFurtherBeyondItsQuota(int maxMillicores, int tasks) {
+        raiseLevel();
+        join("n1", 2);
+        Job.Builder job = LoneServer.job("train", 4, 1_000).toBuilder();
+        job.getSpecBuilder().getGroupsBuilder(0).setMinCount(2).setKeepFirstTask(true);
+        server.submit(job.build());
+        server.advance(200);
+        Envelope.Builder put = Envelope.newBuilder();
+        put.getPutTenantBuilder()
+                .setCreate(true)
+                .getTenantBuilder()
+                .setName("default")
+                .setWeight(1)
+                .getMaxBuilder()
+                .setCpuMillicores(maxMillicores);
+        propose(put);
+
+        drain("n1", 0);
+        join("n2", 8);
+        server.advance(600);
+        assertThat(nominated("train")).hasSize(tasks);
     }
 }

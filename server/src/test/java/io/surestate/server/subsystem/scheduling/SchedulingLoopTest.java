@@ -21,6 +21,8 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -106,7 +108,10 @@ class SchedulingLoopTest {
     private Set<String> reservedNodes() {
         return server.core()
                 .scheduling()
-                .reservedAgainst(Job.getDefaultInstance())
+                .published()
+                .orElseThrow()
+                .reservations()
+                .reserved()
                 .nodes();
     }
 
@@ -409,5 +414,42 @@ class SchedulingLoopTest {
         server.advance(500);
         assertThat(placed("elastic")).isEqualTo(2);
         assertThat(server.state().growing()).hasSize(100);
+    }
+
+    @Test
+    void growthThatWaitsForAMinimumRunTimeSaysSo() {
+        server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 2));
+        Envelope.Builder level = Envelope.newBuilder();
+        level.getRaiseFeatureLevelBuilder().setLevel(FeatureLevels.NEWEST);
+        Envelope.Builder settings = Envelope.newBuilder();
+        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(3_600_000);
+        Envelope.Builder tenant = Envelope.newBuilder();
+        tenant.getPutTenantBuilder()
+                .setCreate(true)
+                .getTenantBuilder()
+                .setName("default")
+                .setWeight(1)
+                .getGuaranteedBuilder()
+                .setCpuMillicores(2_000);
+        Envelope.Builder borrower = Envelope.newBuilder();
+        borrower.getSubmitJobBuilder()
+                .setJob(JobAdmission.admit(LoneServer.job("borrower", 1, 1_000), "other", "anonymous"));
+        for (Envelope.Builder command : List.of(level, settings, tenant, borrower)) {
+            var unused = server.core().commit().submit(command.build());
+            server.advance(100);
+        }
+
+        server.submit(elastic("train", 1, 3));
+        server.advance(600);
+
+        assertThat(placed("train")).isOne();
+        assertThat(reason(server.state()
+                        .liveJob("default", "train")
+                        .orElseThrow()
+                        .job()
+                        .getUid()))
+                .hasValueSatisfying(why -> assertThat(why)
+                        .startsWith("more tasks: it cannot preempt until ")
+                        .endsWith("minimum run time"));
     }
 }

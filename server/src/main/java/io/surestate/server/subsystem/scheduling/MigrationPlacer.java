@@ -1,0 +1,112 @@
+package io.surestate.server.subsystem.scheduling;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.PublishedQueue;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Places a running gang anew, on what {@link OpenNodes} leaves to it. It works beside the queue, on another thread. Not thread-safe. */
+final class MigrationPlacer {
+    private final UsageTracker tracker = new UsageTracker(new DecayedUsage(1));
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+
+    /** Has the placements of the gang's next attempt, or else says why there are none. */
+    record Result(List<Placement> placements, String reason) {}
+
+    /**
+     * Finds the nodes of the gang's next attempt.
+     *
+     * @param queue is empty until the leader has loaded it
+     * @param view offers the nodes of this state as if the gang had ended
+     */
+    Result place(
+            ClusterState state,
+            long clusterMillis,
+            Optional<PublishedQueue> queue,
+            PlacementView view,
+            JobEntry entry) {
+        long now = clusterMillis + state.meta().getWallOffsetMillis();
+        tracker.follow(state, now);
+        tracker.setPreallocated(queue.map(PublishedQueue::preallocated).orElse(List.of()));
+        // The gang has its quota already, so it leaves none to queued jobs.
+        OpenNodes open = new OpenNodes(
+                tracker,
+                tracker.calendar(now),
+                queue.map(PublishedQueue::reservations).orElse(BackfillReservations.NONE),
+                List.of(),
+                List.of());
+        scheduler.show(view);
+        List<Window> ahead = open.windowsAhead(entry.job());
+        Result outside = placeOutside(ahead, open, entry);
+        return ahead.isEmpty() || !outside.placements().isEmpty() ? outside : placeOutside(List.of(), open, entry);
+    }
+
+    private Result placeOutside(List<Window> avoided, OpenNodes open, JobEntry entry) {
+        List<Allocation> held = JobFacts.allocations(tracker.state(), entry);
+        Claimant claimant = Claimant.migrating(tracker, entry.job());
+        NodeScope scope = open.scopeOutside(avoided, claimant);
+        TenantUsage others = tracker.usage().overlay();
+        others.add(claimant.accounts(), tracker.held(held), -1, 0);
+        if (others.violation(claimant.accounts(), tracker.held(held), 0).isPresent()) {
+            // A limit that was lowered stops no running job, so the gang may take along what it has.
+            PendingGang same =
+                    Claimant.migrating(tracker, limitedTo(held, entry.job())).gang();
+            return result(scheduler.take(same, scope), () -> misfit(claimant, scope));
+        }
+        QuotaPlacer.Result placed = open.placeOutside(avoided, scheduler, claimant, others);
+        return result(
+                placed.placement(),
+                () -> placed.violation().map(TenantUsage.Violation::describe).orElseGet(() -> misfit(claimant, scope)));
+    }
+
+    private static Result result(Optional<GangPlacement> placed, Supplier<String> reason) {
+        return placed.map(gang -> new Result(gang.getPlacementsList(), ""))
+                .orElseGet(() -> new Result(List.of(), reason.get()));
+    }
+
+    private static Job limitedTo(List<Allocation> held, Job job) {
+        Job.Builder limited = job.toBuilder();
+        for (TaskGroup.Builder group : limited.getSpecBuilder().getGroupsBuilderList()) {
+            int tasks = Math.max(GroupSize.min(group.build()), JobFacts.tasksOf(group.build(), held));
+            group.setTargetCount(Math.min(tasks, GroupSize.target(group.build())));
+        }
+        return limited.build();
+    }
+
+    private String misfit(Claimant claimant, NodeScope scope) {
+        boolean lacksChannel = !scheduler.probe(claimant.gang(), NodeScope.ALL).isEmpty()
+                && scheduler
+                        .probe(
+                                claimant.gang(),
+                                tracker.imex()
+                                        .narrowForGrowth(
+                                                tracker.state(),
+                                                tracker.state()
+                                                        .job(claimant.job().getUid())
+                                                        .orElseThrow(),
+                                                NodeScope.ALL))
+                        .isEmpty();
+        return lacksChannel ? "the free nodes have no IMEX channel for it" : scheduler.reason(claimant.gang(), scope);
+    }
+}
