@@ -5,14 +5,17 @@ import io.surestate.bench.faults.testbed.Shell;
 import io.surestate.bench.harness.BenchmarkFailed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Plays a mix on a running cluster of NVL72 racks, through the Slurm commands on the path. Jobs only sleep. For each 15
- * minutes of the mix, the run shortens their limits, cancels those that are due, submits, and waits until
+ * minutes of the mix, the run shortens their limits, cancels those that are due, lets them end, submits, and waits until
  * the queue is at rest. So neither the speed of starts nor a long timer of the scheduler matters. Single use.
  */
 final class SbatchRun {
@@ -22,7 +25,11 @@ final class SbatchRun {
     private static final Duration REST = Duration.ofSeconds(2);
 
     private static final int POLLS_MAX = 60;
+    private static final Duration END_POLL = Duration.ofMillis(250);
+    private static final int END_POLLS_MAX = 480;
 
+    private final UnaryOperator<String> shell;
+    private final Consumer<Duration> pause;
     private final Mix mix;
     private final Packing packing;
     private final Map<String, Packing.Entry> waiting = new HashMap<>();
@@ -31,6 +38,12 @@ final class SbatchRun {
     private record Running(Packing.Entry entry, long endMillis) {}
 
     SbatchRun(Racks racks, Mix mix) {
+        this(racks, mix, command -> Shell.run("sh", "-c", command), Uninterruptibles::sleepUninterruptibly);
+    }
+
+    SbatchRun(Racks racks, Mix mix, UnaryOperator<String> shell, Consumer<Duration> pause) {
+        this.shell = shell;
+        this.pause = pause;
         this.mix = mix;
         this.packing = new Packing(racks, mix.warmUpMillis());
     }
@@ -69,6 +82,17 @@ final class SbatchRun {
         due.forEach(running::remove);
         if (!due.isEmpty()) {
             run("scancel " + String.join(" ", due));
+            awaitEnds(due);
+        }
+    }
+
+    /** Jobs take a moment to stop. In the mix that moment is nothing, but here all arrivals of 15 minutes would fall into it. */
+    private void awaitEnds(List<String> ids) {
+        for (int poll = 0; !Collections.disjoint(ids, run("squeue --noheader --format=%i")); poll++) {
+            if (poll == END_POLLS_MAX) {
+                throw new BenchmarkFailed("scancel: " + ids + " (expected: jobs that leave the queue)");
+            }
+            pause.accept(END_POLL);
         }
     }
 
@@ -89,7 +113,7 @@ final class SbatchRun {
                 return queue;
             }
             before = queue;
-            Uninterruptibles.sleepUninterruptibly(REST);
+            pause.accept(REST);
         }
         throw new BenchmarkFailed(
                 "squeue: " + before + " (expected: " + running.keySet() + " and " + waiting.keySet() + ")");
@@ -99,7 +123,7 @@ final class SbatchRun {
         return Duration.ofMillis(millis).toMinutes();
     }
 
-    private static List<String> run(String command) {
-        return Shell.run("sh", "-c", command).lines().toList();
+    private List<String> run(String command) {
+        return shell.apply(command).lines().toList();
     }
 }
