@@ -62,6 +62,7 @@ final class CapacityCache {
 
     private boolean sleeps = true;
     private long searches;
+    private List<GroupRequest> lastPlaced = List.of();
     private NodeOffer[] last = new NodeOffer[0];
     private NodeSet all = NodeSet.of();
     /** Caches the nodes of each scope that was used since the last view. */
@@ -182,9 +183,6 @@ final class CapacityCache {
 
     /** Takes the gang's resources, if it fits. */
     List<TaskPlacement> place(GangRequest gang, NodeScope scope) {
-        for (GroupRequest group : gang.groups()) {
-            policy.orElseThrow().observe(group.shape());
-        }
         capacity.domains().withhold(scope.withheld());
         NodeSet nodes = nodes(scope);
         if (sleeps && sleeping.isAsleep(gang, nodes)) {
@@ -199,7 +197,17 @@ final class CapacityCache {
         }
         touch(tasks, 1);
         gang.groups().forEach(group -> take(group.name(), group.shape(), tasks));
+        lastPlaced = gang.groups();
         return tasks;
+    }
+
+    /**
+     * Teaches the policy the last gang, once that can no longer be undone. Searches teach it nothing, since their number depends on what
+     * happens anywhere in the cluster.
+     */
+    void keepLast() {
+        lastPlaced.forEach(group -> policy.orElseThrow().observe(group.shape()));
+        lastPlaced = List.of();
     }
 
     long searches() {
@@ -224,7 +232,7 @@ final class CapacityCache {
                 .flatMap(smallest -> capacity.domains().shortage(() -> trial(smallest, scope)));
     }
 
-    /** Returns whether the gang fits, without taking anything or teaching the policy. */
+    /** Returns whether the gang fits, without taking anything. */
     boolean fits(GangRequest gang, NodeScope scope) {
         capacity.domains().withhold(scope.withheld());
         return isCountable(gang)
@@ -273,6 +281,7 @@ final class CapacityCache {
         release(tasks);
         touch(tasks, -1);
         consumables = before;
+        lastPlaced = List.of();
     }
 
     private void release(List<TaskPlacement> tasks) {

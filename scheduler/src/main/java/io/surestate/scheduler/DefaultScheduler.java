@@ -78,6 +78,7 @@ public final class DefaultScheduler implements Scheduler {
 
     /** Begins a plan that is built gang by gang, and discards the one before. */
     public void show(PlacementView view) {
+        rows.keepLast();
         rows.show(view);
         recent.follow(view);
         lastTasks = List.of();
@@ -99,6 +100,7 @@ public final class DefaultScheduler implements Scheduler {
     }
 
     private Optional<JobSpec> takeVariant(PendingGang gang, NodeScope scope) {
+        rows.keepLast();
         if (gang.joined().isEmpty()) {
             for (NodeScope preferred : gang.avoided().preferred(scope)) {
                 Optional<JobSpec> placed = takeIn(gang, preferred);
@@ -172,7 +174,7 @@ public final class DefaultScheduler implements Scheduler {
         return rows.shortage(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
     }
 
-    /** Returns whether a request fits at its minimum size. Unlike {@link #probe}, this teaches the policy nothing. */
+    /** Returns whether a request fits at its minimum size. */
     public boolean fits(JobSpec variant, NodeScope scope) {
         List<GangRequest> requests = requests(variant);
         return rows.fits(requests.get(requests.size() - 1).smallest(), scope);

@@ -12,9 +12,12 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.scheduler.capacity.DeviceChoice;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policies;
+import io.surestate.scheduler.policy.Policy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,6 +80,38 @@ class DefaultSchedulerTest {
                 .containsExactly("a", "a", "b");
         assertThat(schedule.plan().getSeenRevision()).isEqualTo(5);
         assertThat(schedule.reasons()).isEmpty();
+    }
+
+    @Test
+    void thePolicyLearnsOnlyFromGangsThatStayPlaced() {
+        List<Long> learned = new ArrayList<>();
+        Policy recording = new Policy() {
+            @Override
+            public String name() {
+                return "recording";
+            }
+
+            @Override
+            public double score(Shape shape, NodeRow node, DeviceChoice choice) {
+                return 0;
+            }
+
+            @Override
+            public void observe(Shape shape) {
+                learned.add(shape.cpuMilli());
+            }
+        };
+        DefaultScheduler learning = new DefaultScheduler("default", (capacity, random) -> recording, () -> 0);
+        PlacementView view = new PlacementView(5, List.of(node("a", 4, 100 * MIB, 0)));
+
+        learning.show(view);
+        learning.take(gang("first", group("w", 1, 1000, MIB, 0)), NodeScope.ALL);
+        learning.take(gang("blocked", group("w", 1, 4000, MIB, 0)), NodeScope.ALL);
+        learning.probe(gang("probed", group("w", 1, 3000, MIB, 0)), NodeScope.ALL);
+        learning.take(gang("last", group("w", 1, 2000, MIB, 0)), NodeScope.ALL);
+        learning.show(view);
+
+        assertThat(learned).containsExactly(1000L, 2000L);
     }
 
     @Test

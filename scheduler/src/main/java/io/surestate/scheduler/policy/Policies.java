@@ -16,7 +16,7 @@ public final class Policies {
         byName.put("gpu-packing", (capacity, random) -> new PackingPolicy());
         byName.put("gpu-clustering", (capacity, random) -> new ClusteringPolicy());
         byName.put("fgd", (capacity, random) -> new FragmentationPolicy());
-        byName.put("surestate", SurestatePolicy::new);
+        byName.put("surestate", PolicyPerPart::new);
     }
 
     /** Returns the names in ascending order. */

@@ -20,7 +20,7 @@ public interface Policy {
     double score(Shape shape, NodeRow node, DeviceChoice choice);
 
     /**
-     * Notifies the policy that a task of this shape arrived, whether it fits or not. A policy learns from nothing else.
+     * Notifies the policy that a task of this shape was placed. A policy learns from nothing else.
      */
     default void observe(Shape shape) {}
 

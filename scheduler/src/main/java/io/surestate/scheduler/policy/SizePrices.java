@@ -1,5 +1,6 @@
 package io.surestate.scheduler.policy;
 
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -19,8 +20,19 @@ final class SizePrices {
 
     private final SortedMap<Integer, Double> worth = new TreeMap<>();
 
+    /** Holds the factors of the demands. They are drawn once, so that no training changes the random numbers of another. */
+    static final class Perturbations {
+        private final double[][] factors = new double[PROGRAMS][SIZES_MAX];
+
+        Perturbations(RandomGenerator random) {
+            for (double[] ofProgram : factors) {
+                Arrays.setAll(ofProgram, size -> 1 + PERTURBATIONS * (2 * random.nextDouble() - 1));
+            }
+        }
+    }
+
     /** @param demand the number of requests for each share size from 1 to 999 */
-    SizePrices(SortedMap<Integer, Double> demand, RandomGenerator random) {
+    SizePrices(SortedMap<Integer, Double> demand, Perturbations perturbations) {
         int[] sizes = demand.entrySet().stream()
                 .sorted((left, right) -> Double.compare(right.getValue(), left.getValue()))
                 .limit(SIZES_MAX)
@@ -35,7 +47,7 @@ final class SizePrices {
         for (int run = 0; run < PROGRAMS; run++) {
             double[] perturbed = new double[sizes.length];
             for (int i = 0; i < sizes.length; i++) {
-                perturbed[i] = demand.getOrDefault(sizes[i], 0.0) * (1 + PERTURBATIONS * (2 * random.nextDouble() - 1));
+                perturbed[i] = demand.getOrDefault(sizes[i], 0.0) * perturbations.factors[run][i];
             }
             double[] prices = program.prices(perturbed);
             for (int i = 0; i < sizes.length; i++) {

@@ -3,7 +3,6 @@ package io.surestate.scheduler.policy;
 import static io.surestate.scheduler.capacity.DeviceRequirement.WHOLE_MILLI;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.DeviceChoice;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
@@ -35,14 +34,14 @@ final class StrandingCost {
      * Learns from the arrivals that ask for no other kind of device.
      *
      * @param parts arrivals, most frequent first
-     * @param capacity is read now
+     * @param nodes are read now
      */
     StrandingCost(
             DeviceKind kind,
             List<ShapeFrequencies.Part> parts,
             SizePrices prices,
             DeviceValueTable values,
-            ClusterCapacity capacity) {
+            List<NodeRow> nodes) {
         this.kind = kind;
         this.values = values;
         List<ShapeFrequencies.Part> ofKind = parts.stream()
@@ -52,7 +51,7 @@ final class StrandingCost {
         stranding = table(
                 kind,
                 ofKind.stream().limit(TASKS_MAX).map(part -> task(part, prices)).toList(),
-                capacity);
+                nodes);
     }
 
     private static StrandingTable.Task task(ShapeFrequencies.Part part, SizePrices prices) {
@@ -66,13 +65,12 @@ final class StrandingCost {
      * Builds the table for the largest node with such devices. All CPU of those nodes counts as much as all their
      * devices.
      */
-    private static StrandingTable table(DeviceKind kind, List<StrandingTable.Task> tasks, ClusterCapacity capacity) {
+    private static StrandingTable table(DeviceKind kind, List<StrandingTable.Task> tasks, List<NodeRow> nodes) {
         long cpu = 0;
         long devices = 0;
         long cpuMax = 0;
         long devicesMax = 0;
-        for (int node = 0; node < capacity.size(); node++) {
-            NodeRow row = capacity.node(node);
+        for (NodeRow row : nodes) {
             long milli = 0;
             for (int position = 0; position < row.deviceCount(); position++) {
                 milli += row.deviceClass(position).kind() == kind ? WHOLE_MILLI : 0;

@@ -1,7 +1,6 @@
 package io.surestate.scheduler.policy;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.DeviceChoice;
 import io.surestate.scheduler.capacity.DeviceClass;
 import io.surestate.scheduler.capacity.DeviceRequirement;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 
 /**
  * The default policy: minimizes the loss of expected future value. A node's value is what tasks like the recent
@@ -22,10 +21,10 @@ import java.util.random.RandomGenerator;
  * A {@link StrandingCost} keeps a node's free CPU and devices in balance.
  * Devices of a model that many tasks require are left to them. Ties favour nodes and cores already in use.
  *
- * <p>Learns only from arrivals: the prices of device shares ({@link SizePrices}) and the frequent task types. Before
+ * <p>Learns only from the tasks that arrive on its nodes: the prices of device shares ({@link SizePrices}) and the frequent task types. Before
  * the first arrival only the tie-breakers count. It never rejects a task that fits.
  */
-public final class SurestatePolicy implements Policy {
+final class SurestatePolicy implements Policy {
     private static final double MODEL_WEIGHT = 0.1;
     private static final double IDLE_DEVICE_WEIGHT = 0.001;
     private static final double IDLE_CPU_WEIGHT = 0.03 / 1000;
@@ -43,8 +42,8 @@ public final class SurestatePolicy implements Policy {
     /** Only this many of the most frequent task types are considered. */
     private static final int FREQUENT_TASKS_MAX = 256;
 
-    private final ClusterCapacity capacity;
-    private final RandomGenerator random;
+    private final Supplier<List<NodeRow>> nodes;
+    private final SizePrices.Perturbations perturbations;
     private final ShapeFrequencies seen = new ShapeFrequencies();
     private SortedMap<String, Double> modelLoad = new TreeMap<>();
     private final DeviceValueTable nothing = new DeviceValueTable(List.of());
@@ -56,12 +55,11 @@ public final class SurestatePolicy implements Policy {
     /**
      * Creates a policy that has learned nothing yet.
      *
-     * @param capacity is only read
-     * @param random perturbs demands; the same random numbers give the same decisions
+     * @param gives those of its part of the cluster, which it only reads
      */
-    public SurestatePolicy(ClusterCapacity capacity, RandomGenerator random) {
-        this.capacity = capacity;
-        this.random = random;
+    SurestatePolicy(Supplier<List<NodeRow>> nodes, SizePrices.Perturbations perturbations) {
+        this.nodes = nodes;
+        this.perturbations = perturbations;
     }
 
     @Override
@@ -94,7 +92,7 @@ public final class SurestatePolicy implements Policy {
                     SizePrices prices = prices(kind, parts);
                     DeviceValueTable values = worth(kind, parts, prices);
                     worths.put(kind, values);
-                    strandingCosts.add(new StrandingCost(kind, parts, prices, values, capacity));
+                    strandingCosts.add(new StrandingCost(kind, parts, prices, values, nodes.get()));
                 }
             }
         }
@@ -109,7 +107,7 @@ public final class SurestatePolicy implements Policy {
                 }
             }
         }
-        return new SizePrices(shared, random);
+        return new SizePrices(shared, perturbations);
     }
 
     /** Returns the value table for devices of that kind. */
@@ -160,8 +158,7 @@ public final class SurestatePolicy implements Policy {
      */
     private SortedMap<String, Double> modelLoad(List<ShapeFrequencies.Part> parts) {
         SortedMap<String, Double> devicesByModel = new TreeMap<>();
-        for (int node = 0; node < capacity.size(); node++) {
-            NodeRow row = capacity.node(node);
+        for (NodeRow row : nodes.get()) {
             for (int position = 0; position < row.deviceCount(); position++) {
                 devicesByModel.merge(row.deviceClass(position).model(), 1.0, Double::sum);
             }

@@ -32,7 +32,7 @@ class CuttingStockTest {
 
     @Test
     void sizesNobodyAskedForAreWorthTheirSize() {
-        SizePrices none = new SizePrices(new TreeMap<>(), new Random(1));
+        SizePrices none = new SizePrices(new TreeMap<>(), new SizePrices.Perturbations(new Random(1)));
         assertThat(none.worth(330)).isEqualTo(330);
         assertThat(none.worth(1000)).isEqualTo(1000);
     }

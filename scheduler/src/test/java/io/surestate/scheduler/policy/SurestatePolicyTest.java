@@ -11,6 +11,7 @@ import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.placer.Placer;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SurestatePolicyTest {
@@ -29,8 +30,8 @@ class SurestatePolicyTest {
         return new Shape(cores * 1000, 4 * GIB, List.of(ask));
     }
 
-    private static SurestatePolicy policy(ClusterCapacity capacity, int times, Shape... seen) {
-        SurestatePolicy policy = new SurestatePolicy(capacity, new SplittableRandom(1));
+    private static PolicyPerPart policy(ClusterCapacity capacity, int times, Shape... seen) {
+        PolicyPerPart policy = new PolicyPerPart(capacity, new SplittableRandom(1));
         for (int i = 0; i < times; i++) {
             for (Shape shape : seen) {
                 policy.observe(shape);
@@ -91,8 +92,44 @@ class SurestatePolicyTest {
     }
 
     @Test
+    void learnsNothingFromAnotherPart() {
+        NodeRow own = node("a", 32, "m", 1000, 530);
+        ClusterCapacity alone = new ClusterCapacity(List.of(own));
+        ClusterCapacity both = new ClusterCapacity(List.of(own, node("b", 96, "other", 1000)));
+        Shape task = shape(4, 320, "m");
+        Shape wide = shape(4, 530, "m");
+
+        double expected = score(alone, policy(alone, 20, task, wide), task);
+
+        assertThat(score(both, policy(both, 20, shape(2, 210, "other"), task, wide), task))
+                .isEqualTo(expected)
+                .isNotEqualTo(score(alone, policy(alone, 0), task));
+    }
+
+    private static double score(ClusterCapacity capacity, Policy policy, Shape shape) {
+        return new Placer(capacity, policy).best(shape).orElseThrow().score();
+    }
+
+    @Test
+    void hasABoundedNumberOfPartsUntilATaskJoinsThem() {
+        List<String> models = IntStream.rangeClosed(0, PolicyPerPart.PARTS_MAX)
+                .mapToObj(at -> "m" + at)
+                .toList();
+        ClusterCapacity capacity = new ClusterCapacity(
+                models.stream().map(model -> node(model, 32, model, 1000)).toList());
+        PolicyPerPart policy = policy(capacity, 0);
+
+        models.forEach(model -> policy.observe(shape(4, 1000, model)));
+        assertThat(policy.partCount()).isEqualTo(PolicyPerPart.PARTS_MAX);
+
+        policy.observe(shape(4, 1000));
+        assertThat(policy.partCount()).isOne();
+    }
+
+    @Test
     void steadyArrivalsVoidNoScoreAndOthersDo() {
-        SurestatePolicy policy = policy(new ClusterCapacity(List.of()), 8_200, shape(8, 470), shape(8, 1000));
+        PolicyPerPart policy =
+                policy(new ClusterCapacity(List.of(node("a", 32, "m", 1000))), 8_200, shape(8, 470), shape(8, 1000));
         long trainingCount = policy.trainingCount();
         for (int i = 0; i < 5_000; i++) {
             policy.observe(shape(8, 470));
@@ -107,7 +144,8 @@ class SurestatePolicyTest {
 
     @Test
     void copesWithMoreShapesThanItRemembers() {
-        SurestatePolicy policy = new SurestatePolicy(new ClusterCapacity(List.of()), new SplittableRandom(1));
+        PolicyPerPart policy =
+                new PolicyPerPart(new ClusterCapacity(List.of(node("a", 32, "m", 1000))), new SplittableRandom(1));
         for (int i = 0; i < 6_000; i++) {
             policy.observe(shape(1 + i % 100, 1 + i % 999));
         }

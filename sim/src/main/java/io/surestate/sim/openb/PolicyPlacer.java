@@ -35,9 +35,11 @@ final class PolicyPlacer implements PodPlacer {
     public boolean place(OpenbPod pod, LongConsumer decided) {
         Shape shape = shapes.computeIfAbsent(pod, OpenbPod::shape);
         long begun = nanos.getAsLong();
-        policy.observe(shape);
         Optional<ScoredPlacement> placement = placer.best(shape);
-        placement.ifPresent(found -> capacity.take(found.node(), found.fit()));
+        placement.ifPresent(found -> {
+            capacity.take(found.node(), found.fit());
+            policy.observe(shape);
+        });
         decided.accept(nanos.getAsLong() - begun);
         placement.ifPresent(found -> books.ifPresent(all -> all.placed(pod, capacity.node(found.node()), found.fit())));
         return placement.isPresent();
