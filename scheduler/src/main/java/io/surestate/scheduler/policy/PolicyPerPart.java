@@ -69,7 +69,7 @@ final class PolicyPerPart implements Policy {
 
     @Override
     public double score(Shape shape, NodeRow node, DeviceChoice choice) {
-        if (!shape.equals(lastShape)) {
+        if (!Objects.equals(shape, lastShape)) {
             NodeConstraints constraints = NodeConstraints.of(shape);
             lastPart = Objects.requireNonNullElseGet(
                     byConstraints.get(constraints), () -> mostTrained(partsOf(nodes(constraints::allows))));

@@ -55,7 +55,7 @@ final class SurestatePolicy implements Policy {
     /**
      * Creates a policy that has learned nothing yet.
      *
-     * @param gives those of its part of the cluster, which it only reads
+     * @param nodes gives those of its part of the cluster, which it only reads
      */
     SurestatePolicy(Supplier<List<NodeRow>> nodes, SizePrices.Perturbations perturbations) {
         this.nodes = nodes;
