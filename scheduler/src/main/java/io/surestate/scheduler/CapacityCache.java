@@ -106,21 +106,53 @@ final class CapacityCache {
         touched.clear();
         last = offers;
         capacity.addAll(added);
-        all = all.size() == capacity.size() ? all : NodeSet.range(0, capacity.size());
         consumables = view.consumables();
         rules = view.rules();
         capacity.domains().show(view.domains());
         scopes.clear();
         sleeping.beginView();
         if (moved || !added.isEmpty() || search.isEmpty()) {
-            sleeping.wakeAll();
-            Policy learned = policy.orElseGet(() -> factory.create(capacity, random));
-            policy = Optional.of(learned);
-            Placer placer = new Placer(capacity, learned);
-            Fabric fabric = fabric();
-            search = Optional.of(new GangSearch(capacity, placer, fabric));
-            growth = Optional.of(new GrowthSearch(capacity, placer, fabric));
+            index();
         }
+    }
+
+    /** Builds what depends on the indices and the domains of the nodes. */
+    private void index() {
+        all = all.size() == capacity.size() ? all : NodeSet.range(0, capacity.size());
+        scopes.clear();
+        sleeping.wakeAll();
+        Policy learned = policy.orElseGet(() -> factory.create(capacity, random));
+        policy = Optional.of(learned);
+        Placer placer = new Placer(capacity, learned);
+        Fabric fabric = fabric();
+        search = Optional.of(new GangSearch(capacity, placer, fabric));
+        growth = Optional.of(new GrowthSearch(capacity, placer, fabric));
+    }
+
+    /** Puts the nodes of these tasks into the topology, without capacity, if the view lacks them. They still tie their gang to a domain. */
+    void locate(List<PendingGang.Joined> tasks) {
+        List<NodeRow> added = new ArrayList<>();
+        boolean moved = false;
+        for (PendingGang.Joined task : tasks) {
+            NodeOffer known = shown.get(task.node());
+            if (known == null
+                    ? !task.domains().isEmpty()
+                    : known.version() == MISSING && !known.domains().equals(task.domains())) {
+                NodeOffer empty = missing(task.node(), task.domains());
+                if (shown.put(task.node(), empty) == null) {
+                    added.add(empty.row().get());
+                }
+                moved = true;
+            }
+        }
+        if (moved) {
+            capacity.addAll(added);
+            index();
+        }
+    }
+
+    private static NodeOffer missing(String name, List<Domain> domains) {
+        return new NodeOffer(name, MISSING, domains, () -> NodeRow.builder(name).build());
     }
 
     private void replace(NodeOffer offer) {
@@ -153,11 +185,7 @@ final class CapacityCache {
                 .filter(offer -> offer.version() != MISSING && !present.contains(offer.name()))
                 .toList();
         for (NodeOffer offer : missing) {
-            NodeOffer empty = new NodeOffer(
-                    offer.name(),
-                    MISSING,
-                    List.of(),
-                    () -> NodeRow.builder(offer.name()).build());
+            NodeOffer empty = missing(offer.name(), List.of());
             shown.put(offer.name(), empty);
             capacity.replace(empty.row().get());
         }

@@ -221,6 +221,7 @@ public final class DefaultScheduler implements Scheduler {
     }
 
     private List<TaskPlacement> grow(PendingGang gang, JobSpec variant, NodeScope scope) {
+        rows.locate(gang.joined());
         GrowthRequests requests = new GrowthRequests(
                 variant,
                 requested -> GangRequests.shape(requested, rows.consumables(), rows.weights(variant)),

@@ -1,6 +1,7 @@
 package io.surestate.scheduler;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.filter.FileSystemFilter;
 import java.util.List;
@@ -110,8 +111,17 @@ public record PendingGang(
         return smallest.build();
     }
 
-    /** An allocated task or spare. */
-    public record Joined(String group, int index, String node) {}
+    /**
+     * An allocated task or spare.
+     *
+     * @param domains are those of its node, which a view does not list while it takes no work
+     */
+    public record Joined(String group, int index, String node, List<Domain> domains) {
+        /** Creates one whose node is in the view. */
+        public Joined(String group, int index, String node) {
+            this(group, index, node, List.of());
+        }
+    }
 
     /** Returns the gang as it would be if all its file systems answered. */
     public PendingGang ignoringHungPaths() {

@@ -147,15 +147,15 @@ class DefaultSchedulerTest {
                 .extracting(placement -> placement.getClaim().getCoresList())
                 .containsExactly(
                         List.of(CoreShare.newBuilder()
-                                .setCoreId(0)
-                                .setMilli(500)
-                                .build()),
-                        List.of(CoreShare.newBuilder()
-                                .setCoreId(0)
+                                .setCoreId(1)
                                 .setMilli(500)
                                 .build()),
                         List.of(CoreShare.newBuilder()
                                 .setCoreId(1)
+                                .setMilli(500)
+                                .build()),
+                        List.of(CoreShare.newBuilder()
+                                .setCoreId(0)
                                 .setMilli(1000)
                                 .build()));
     }

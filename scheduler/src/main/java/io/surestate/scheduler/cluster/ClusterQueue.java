@@ -1,14 +1,12 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobGates;
-import io.surestate.api.Names;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
@@ -82,12 +80,10 @@ public final class ClusterQueue {
     private final Starts starts;
     private final Preemptions preemptions;
     private final Growth growth;
-    private final List<Phase> phases;
+    private final PhaseSequence phases;
 
     private long now;
     private long calendarChangeAt = Long.MAX_VALUE;
-    private boolean lastPlanStarted;
-    private PassStatistics lastPass = PassStatistics.NONE;
 
     /** Creates a queue that knows nothing of the past. The same random numbers give the same plans. */
     public ClusterQueue(RandomGenerator random) {
@@ -105,6 +101,11 @@ public final class ClusterQueue {
         queue.pending.stopGrouping();
         queue.parts.scheduler().repeatFailedSearches();
         return queue;
+    }
+
+    /** Ends each plan after one of these jobs, for tests that compare single jobs with the elements of an array. */
+    public void endPlansAfter(Predicate<Job> jobs) {
+        pending.endPlansAfter(jobs);
     }
 
     /** Returns the queue of the servers, except that it packs by best fit, which costs a small cluster far less time. */
@@ -148,16 +149,17 @@ public final class ClusterQueue {
         this.starts = new Starts(parts, options.learns());
         this.growth = new Growth(parts, backoff, brokenSlices);
         this.preemptions = new Preemptions(tracker, pending, growth, backoff);
-        this.phases = phases(new Successors(tracker, pending), brokenSlices);
+        this.phases = new PhaseSequence(parts, phases(new Successors(tracker, pending), brokenSlices));
     }
 
-    /** Lists the phases in their order. Two of them also come before the starts, which could otherwise keep them waiting for ever. */
+    /** Lists the phases in their order. Some of them also come before the starts, which could otherwise keep them waiting for ever. */
     private List<Phase> phases(Successors successors, BrokenSliceRelease brokenSlices) {
         return List.of(
                 Phase.starting("replacement", replacements::place),
                 Phase.starting("successor", successors::nominate).onlyIf(Phase.Input::followsStart),
                 Phase.starting("preemption", preemptions::preemptEarly).onlyIf(preemptions::isOverdue),
                 Phase.starting("start", starts::start),
+                Phase.atRest("replacement", replacements::place).onlyIf(replacements::hasOtherReservations),
                 Phase.atRest("successor", successors::nominate),
                 Phase.atRest("start", new NominatedJobs(parts, backoff)::start),
                 Phase.atRest("broken slice", brokenSlices::forQueuedJob),
@@ -357,35 +359,7 @@ public final class ClusterQueue {
         if (starts.hasNews() || growth.wakeAt() <= timestamp()) {
             preemptions.reconsider(now);
         }
-        long offers = offers();
-        long searches = parts.scheduler().searches();
-        long cuts = parts.budget().cuts();
-        Optional<Planned> planned = firstPlan(calendar, signals);
-        lastPlanStarted = planned.filter(some -> some.phase().startsJobs()).isPresent();
-        lastPass = new PassStatistics(
-                planned.map(some -> some.phase().name()).orElse(""),
-                (int) (offers() - offers),
-                (int) (parts.scheduler().searches() - searches),
-                parts.budget().cuts() != cuts);
-        return planned.map(some -> Plan.newBuilder()
-                .setScheduler(Names.SCHEDULER_DEFAULT)
-                .setSeenRevision(tracker.state().revision())
-                .setMode(PlanMode.PLAN_MODE_PER_GROUP)
-                .addAllGangs(some.gangs())
-                .build());
-    }
-
-    private record Planned(Phase phase, List<GangPlacement> gangs) {}
-
-    private Optional<Planned> firstPlan(ReservationCalendar calendar, NodeSignals signals) {
-        for (Phase phase : phases) {
-            List<GangPlacement> gangs =
-                    phase.planner().apply(new Phase.Input(now, starts.openNodes(calendar), signals, lastPlanStarted));
-            if (!gangs.isEmpty()) {
-                return Optional.of(new Planned(phase, gangs));
-            }
-        }
-        return Optional.empty();
+        return phases.plan(now, () -> starts.openNodes(calendar), signals);
     }
 
     /** Returns the present reservation windows. If one has begun or ended, all blocked jobs are examined again. */
@@ -401,7 +375,7 @@ public final class ClusterQueue {
 
     /** Returns what the last call of {@link #plan} that had work has done. */
     public PassStatistics lastPass() {
-        return lastPass;
+        return phases.lastPass();
     }
 
     /**

@@ -10,10 +10,12 @@ import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.claim.AwaitedNodes;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.GrowthParts;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
@@ -88,13 +90,19 @@ final class Growth {
                     wakeAt, DomainWait.of(state, job, input.clusterMillis()).endTimestamp());
             // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
             Optional<GangPlacement> possible = JobFailure.attribute(
-                    job,
-                    () -> open.place(scheduler, Claimant.growing(tracker, entry, calendar.now()), usage)
-                            .placement());
+                    job, () -> place(Claimant.growing(tracker, entry, calendar.now()), open, usage));
             ifWorthwhile(entry, possible, calendar.now()).ifPresent(grown::add);
         }
         List<GangPlacement> plan = grown.isEmpty() ? moveSlice(gangs, open) : grown;
         return plan.isEmpty() ? moveBroken(gangs, open, signals) : plan;
+    }
+
+    private Optional<GangPlacement> place(Claimant claimant, OpenNodes open, TenantUsage usage) {
+        List<Claimant> requests =
+                QuotaPlacer.isLimited(claimant.accounts(), usage) ? GrowthParts.of(claimant) : List.of(claimant);
+        return requests.stream()
+                .flatMap(request -> open.place(scheduler, request, usage).placement().stream())
+                .findFirst();
     }
 
     /** Returns what is open to growth. */

@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 final class PassReservations {
     private final HeadReservations heads;
     private final UsageTracker tracker;
+    private final PendingJobs pending;
     private final TenantUsage quota;
     private final long now;
     private final Set<String> tenantsWithReservedQuota = new LinkedHashSet<>();
@@ -41,6 +42,9 @@ final class PassReservations {
 
     /** Holds the nodes of the parts that have a head. */
     private final BitSet closed = new BitSet();
+
+    /** Once there is a head, this holds the nodes of the jobs that may still become one. */
+    private final BitSet open = new BitSet();
 
     private final Set<String> tried = new LinkedHashSet<>();
     private final List<ReservedQuota> reservedQuota = new ArrayList<>();
@@ -63,6 +67,7 @@ final class PassReservations {
     PassReservations(PassParts parts, TenantUsage quota, long now) {
         this.heads = parts.heads();
         this.tracker = parts.tracker();
+        this.pending = parts.pending();
         this.quota = quota;
         this.now = now;
     }
@@ -92,14 +97,14 @@ final class PassReservations {
         return !tried.contains(entry.job().getUid()) && mayReserve(entry.requests());
     }
 
-    /** Returns whether all nodes of these jobs are in parts that have a head. */
+    /** Returns whether these jobs are behind a head, and share no node with a job that may still become one. */
     boolean isClosed(RequestClass requests) {
-        if (made.isEmpty()) {
-            return false;
-        }
-        BitSet open = (BitSet) requests.nodes(tracker).clone();
-        open.andNot(closed);
-        return open.isEmpty();
+        return !made.isEmpty() && !open.intersects(requests.nodes(tracker));
+    }
+
+    /** Returns whether a further job may become a head. */
+    boolean hasPartWithoutHead() {
+        return made.isEmpty() || (made.size() < HeadReservations.PARTS_MAX && !open.isEmpty());
     }
 
     /** Returns the quota and the parts of class limits that are reserved. */
@@ -121,7 +126,7 @@ final class PassReservations {
     long limitKey(QuotaAccounts accounts) {
         long key = 0;
         for (ClassLimit limit : accounts.limits()) {
-            key = 31 * key + reservedLimits.getOrDefault(limit.holder(), 0L);
+            key = Fingerprints.with(key, reservedLimits.getOrDefault(limit.holder(), 0L));
         }
         return key;
     }
@@ -188,8 +193,12 @@ final class PassReservations {
             return false;
         }
         BitSet nodes = entry.requests().nodes(tracker);
-        made.add(new Head(head.get(), failure, nodes, head.get().reserved().hashCode() | 1L << Integer.SIZE));
+        made.add(new Head(head.get(), failure, nodes, Fingerprints.of(head.get().reserved())));
         closed.or(nodes);
+        open.clear();
+        pending.classes().stream()
+                .filter(requests -> mayReserve(requests) && !requests.wasInfeasible())
+                .forEach(requests -> open.or(requests.nodes(tracker)));
         if (tracker.tree().hasMaximum(entry.job().getTenant())) {
             reserveQuota(entry, entry.requests().grant(tracker).least());
         }
@@ -216,7 +225,7 @@ final class PassReservations {
 
     private void reserveQuota(PendingJobs.Entry entry, Quantities request) {
         add(new ReservedQuota(entry.job(), Optional.empty(), request));
-        quotaKey = 31 * quotaKey + entry.id() + 1;
+        quotaKey = Fingerprints.with(quotaKey, entry.id() + 1);
     }
 
     private void add(ReservedQuota reserved) {

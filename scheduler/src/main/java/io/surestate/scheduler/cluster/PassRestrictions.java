@@ -68,7 +68,9 @@ final class PassRestrictions {
     private Key of(RequestClass requests, long limit, long predicted) {
         long backfill = 0;
         for (PassReservations.Head head : reservations.headsOf(requests)) {
-            backfill = head.reservation().lendsTo(limit, predicted, now) ? backfill : 31 * backfill + head.key();
+            backfill = head.reservation().lendsTo(limit, predicted, now)
+                    ? backfill
+                    : Fingerprints.with(backfill, head.key());
         }
         return new Key(names(closedTo(requests, limit)), backfill, reservations.quotaKey());
     }

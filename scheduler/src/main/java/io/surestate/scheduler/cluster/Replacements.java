@@ -13,13 +13,16 @@ import java.util.Optional;
 
 /**
  * Places the missing tasks of gangs that restart in place. They come before the queue, since their other nodes are idle
- * meanwhile.  Not thread-safe.
+ * meanwhile. Not thread-safe.
  */
 final class Replacements {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler;
     private final PlanBackoff backoff;
     private long wakeAt = Long.MAX_VALUE;
+
+    /** Holds what was kept for queued jobs in the last turn, if a gang found no place in it. */
+    private Optional<Object> failedBeside = Optional.empty();
 
     Replacements(UsageTracker tracker, DefaultScheduler scheduler, PlanBackoff backoff) {
         this.tracker = tracker;
@@ -32,6 +35,11 @@ final class Replacements {
         return wakeAt;
     }
 
+    /** Returns whether a pass has changed the reservations beside which a gang found no place. */
+    boolean hasOtherReservations(Phase.Input input) {
+        return failedBeside.filter(kept -> !kept.equals(input.open().kept())).isPresent();
+    }
+
     /**
      * Places the replacements of at most one gang, since each gang needs a view without its own suspect nominations.
      */
@@ -39,6 +47,7 @@ final class Replacements {
         ReservationCalendar calendar = input.calendar();
         ClusterState state = tracker.state();
         wakeAt = Long.MAX_VALUE;
+        failedBeside = Optional.empty();
         for (PendingJob next : state.growing()) {
             JobEntry entry = state.job(next.uid()).orElseThrow();
             if (!entry.wantsReplacements() && !entry.wantsToMove()) {
@@ -54,6 +63,7 @@ final class Replacements {
             if (placed.isPresent()) {
                 return List.of(placed.get());
             }
+            failedBeside = Optional.of(input.open().kept());
         }
         return List.of();
     }

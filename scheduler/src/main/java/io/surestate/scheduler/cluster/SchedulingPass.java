@@ -6,7 +6,6 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
@@ -22,7 +21,6 @@ import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
-import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,9 +102,7 @@ final class SchedulingPass implements Capacity {
 
     @Override
     public boolean hasPartWithoutHead() {
-        return reservations.heads().size() < HeadReservations.PARTS_MAX
-                && parts.pending().classes().stream()
-                        .anyMatch(requests -> reservations.mayReserve(requests) && !reservations.isClosed(requests));
+        return reservations.hasPartWithoutHead();
     }
 
     @Override
@@ -228,11 +224,7 @@ final class SchedulingPass implements Capacity {
                 .ifPresent(entry -> moved.merge(entry.job().getSpec().getJobClass(), 1, Integer::sum));
         placements += placement.getPlacementsCount();
         full = planned.size() >= GANGS_PER_PLAN_MAX
-                || NextElements.follow(
-                        tracker.state(),
-                        parts.pending().of(job).job(),
-                        plannedUids::contains,
-                        now - tracker.state().meta().getWallOffsetMillis())
+                || parts.pending().endsPlan(parts.pending().of(job).job(), plannedUids::contains, now)
                 || reservations.isPartlyLent(parts.pending().of(job).requests(), job, placement)
                 || tracker.imex().endsPlan(tracker.state(), placement, planned.size());
     }

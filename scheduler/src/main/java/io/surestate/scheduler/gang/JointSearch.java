@@ -4,7 +4,6 @@ import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,27 +15,49 @@ import java.util.function.ToLongFunction;
  * all of them first, as if they were one group with the largest task among them.
  */
 record JointSearch(SearchParts parts, GangRequest gang) {
-    private static final Comparator<GroupRequest> LARGEST_TASK_FIRST = Comparator.comparingLong(
-                    (GroupRequest group) -> -group.shape().deviceMilli())
-            .thenComparingLong(group -> -group.shape().cpuMilli());
 
     Optional<List<TaskPlacement>> in(NodeSet scope) {
         boolean joint =
                 gang.groups().size() > 1 && !gang.greedy() && parts.fabric().hasChoice();
-        GroupRequest measure = joint
-                ? Collections.min(gang.groups(), LARGEST_TASK_FIRST)
-                : gang.groups().get(0);
+        List<List<GroupRequest>> orders = GroupOrders.of(gang.groups());
+        GroupRequest measure = Collections.min(orders.get(0), GroupOrders.LARGEST_TASK_FIRST);
         NodeFiller nodes = new NodeFiller(parts, measure.shape(), measure.topology());
         int tasks = joint ? sizeIn(measure, nodes.candidates(scope)) : measure.places();
         for (NodeSet part : new CandidateDomains(parts, nodes, tasks, NodeSet.NONE).of(gang.topology(), scope)) {
             Optional<List<TaskPlacement>> found = joint && gang.packs(measure)
-                    ? together(parts.chooser().rooms(nodes, Fabric.LEAF, part, 1), tasks, part)
-                    : place(gang.groups(), part, NodeSet.NONE);
-            if (found.isPresent() && (gang.domainsMax() == 0 || span(found) <= gang.domainsMax())) {
+                    ? within(
+                            gang.domainsMax(),
+                            together(orders, parts.chooser().rooms(nodes, Fabric.LEAF, part, 1), tasks, part))
+                    : inAnyOrder(orders, part, NodeSet.NONE, gang.domainsMax());
+            if (found.isPresent()) {
                 return found;
             }
-            found.ifPresent(this::undo);
         }
+        return Optional.empty();
+    }
+
+    private Optional<List<TaskPlacement>> inAnyOrder(
+            List<List<GroupRequest>> orders, NodeSet scope, NodeSet chosen, int domainsMax) {
+        Optional<List<TaskPlacement>> found = Optional.empty();
+        for (int at = 0; at < orders.size() && found.isEmpty() && (at != 1 || mayHoldEach(scope)); at++) {
+            found = within(domainsMax, place(orders.get(at), scope, chosen));
+        }
+        return found;
+    }
+
+    /** No other order helps a group that does not fit even alone. */
+    private boolean mayHoldEach(NodeSet scope) {
+        return gang.groups().stream()
+                .allMatch(group -> TaskCapacity.mayHold(
+                        parts.capacity(), group, parts.placer().candidates(group.shape(), scope)));
+    }
+
+    /** Undoes a placement that has more than so many domains, unless that is 0. */
+    private Optional<List<TaskPlacement>> within(int domainsMax, Optional<List<TaskPlacement>> tasks) {
+        if (domainsMax == 0 || span(tasks) <= domainsMax) {
+            return tasks;
+        }
+        tasks.ifPresent(this::undo);
         return Optional.empty();
     }
 
@@ -54,13 +75,9 @@ record JointSearch(SearchParts parts, GangRequest gang) {
     }
 
     /** Tries the domains that fit the estimate most tightly. Since it is an estimate, the largest domains may do better. */
-    private Optional<List<TaskPlacement>> together(List<DomainRoom> rooms, int estimate, NodeSet scope) {
-        List<GroupRequest> hardestFirst = gang.groups().stream()
-                .sorted(Comparator.comparing((GroupRequest group) -> !GroupRequest.requiresDomain(group.topology()))
-                        .thenComparing(LARGEST_TASK_FIRST)
-                        .thenComparing(group -> group.topology().getSpread().isEmpty())
-                        .thenComparingInt(group -> -group.slice()))
-                .toList();
+    private Optional<List<TaskPlacement>> together(
+            List<List<GroupRequest>> orders, List<DomainRoom> rooms, int estimate, NodeSet scope) {
+        List<GroupRequest> hardestFirst = orders.get(0);
         int tasks = (int) Math.min(estimate, DomainRoom.total(rooms));
         NodeSet tightest = DomainShare.domains(parts.chooser().choose(rooms, Fabric.LEAF, tasks, NodeSet.NONE));
         Optional<List<TaskPlacement>> first = place(hardestFirst, scope, tightest);
@@ -72,12 +89,7 @@ record JointSearch(SearchParts parts, GangRequest gang) {
                 .limit(span(first) - 1L)
                 .mapToInt(DomainRoom::node)
                 .toArray());
-        Optional<List<TaskPlacement>> second = place(hardestFirst, scope, largest);
-        if (span(second) < span(first)) {
-            return second;
-        }
-        second.ifPresent(this::undo);
-        return place(hardestFirst, scope, tightest);
+        return inAnyOrder(orders, scope, largest, span(first) - 1).or(() -> place(hardestFirst, scope, tightest));
     }
 
     /** Places the groups in this order, and returns their tasks in the gang's order. */

@@ -66,7 +66,7 @@ class RulesTest {
     @Test
     void aGangThatFitsOnlyAsBatchStartsWhateverItsClassification() {
         JobSpec.Builder spec = service(group("small", 2, 2_000)).addGroups(group("whole", 1, 4_000));
-        assertThat(placed(spec)).containsExactly("a", "a", "b");
+        assertThat(placed(spec)).containsExactly("b", "b", "a");
     }
 
     private static TaskGroup group(String name, int tasks, long millicores) {

@@ -200,7 +200,7 @@ public final class BackfillPlanner {
         return tentative ? byPredictions : byLimits;
     }
 
-    private List<Window> closedTo(PendingJobs.Entry job, long start) {
+    List<Window> closedTo(PendingJobs.Entry job, long start) {
         return tracker.calendar(start)
                 .closedTo(
                         tracker.tree().path(job.job().getTenant()),

@@ -4,6 +4,7 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides which blocked jobs get the backfill reservations. A job whose start follows from time limits gets it at once,
@@ -28,8 +30,7 @@ public final class HeadReservations {
      * A pass runs at most this many searches in one part for jobs that have not waited long, and twice as many for those that have.
      */
     private static final int SEARCHES_MAX = 8;
-    /** A job that services or advance reservations block is tried again after this time. */
-    private static final long RETRY_MILLIS = 60_000;
+
     /** If a pass could not try all jobs, the next one follows after this time. */
     private static final long CONTINUE_MILLIS = 50;
 
@@ -140,25 +141,21 @@ public final class HeadReservations {
 
     /** Decides whether later jobs must leave the quota that this one lacks. If not, it records when to try again. */
     public boolean tryReserveQuota(PendingJobs.Entry job, Quantities request, long now) {
-        if (!maySearchOpenEnded(job, now)) {
-            wakeWhenEligible(job);
+        if (neverHasQuota(job.requests()) || isTooYoung(job, now)) {
             return false;
         }
         boolean possible = planner.probeUsableHardware(job)
                 && planner.quotaWillSuffice(job.job().getTenant(), request);
         if (!possible) {
-            unreservable(job.requests(), now);
+            job.requests().noQuotaAtLastingChange = tracker.lastingChangeCount();
         }
         return possible;
     }
 
     /** Decides whether later jobs must leave this one its part of its class limits. If it is too early, it records when to try again. */
     public boolean mayReserveLimits(PendingJobs.Entry job, long now) {
-        if (!hasWaitedLong(job, now)) {
-            wakeAt = Math.min(wakeAt, longAt(job));
-            return false;
-        }
-        return planner.probeUsableHardware(job)
+        return !isTooYoung(job, now)
+                && planner.probeUsableHardware(job)
                 && planner.limitsWillSuffice(
                         job.accounts(), job.requests().grant(tracker).least());
     }
@@ -170,7 +167,7 @@ public final class HeadReservations {
 
     /** Returns the same for {@link #tryReserveQuota}. */
     public boolean isTooEarlyForQuota(RequestClass requests, long created, long now) {
-        return isAfterWake(openEndedSearchMillis(requests, created), now);
+        return neverHasQuota(requests) || isTooEarlyForLimits(created, now);
     }
 
     private boolean isAfterWake(long time, long now) {
@@ -221,46 +218,32 @@ public final class HeadReservations {
         return running.predicted(tracker.state(), now, completing.keySet());
     }
 
-    private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {
-        return openEndedSearchMillis(job) <= now;
+    private boolean neverHasQuota(RequestClass requests) {
+        return requests.noQuotaAtLastingChange == tracker.lastingChangeCount();
     }
 
-    private void wakeWhenEligible(PendingJobs.Entry job) {
-        wakeAt = Math.min(wakeAt, openEndedSearchMillis(job));
-    }
-
-    /** Returns from when the job may search for an open-ended reservation, or {@link Long#MAX_VALUE} if only after a release. */
-    private long openEndedSearchMillis(PendingJobs.Entry job) {
-        return openEndedSearchMillis(job.requests(), JobFacts.queuedSince(job.job()));
-    }
-
-    private long openEndedSearchMillis(RequestClass requests, long created) {
-        if (requests.unreservableAtRelease == tracker.releaseCount()) {
-            return Long.MAX_VALUE;
-        }
-        boolean sameInventory = requests.unreservableAtInventory == tracker.inventoryChangeCount();
-        return Math.max(longAt(created), sameInventory ? requests.unreservableUntilMillis : 0);
+    /** Returns whether the job has not waited long, and then records when it will have. */
+    private boolean isTooYoung(PendingJobs.Entry job, long now) {
+        boolean young = !hasWaitedLong(job, now);
+        wakeAt = young ? Math.min(wakeAt, longAt(job)) : wakeAt;
+        return young;
     }
 
     private Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
-        if (!maySearchOpenEnded(job, now)) {
-            wakeWhenEligible(job);
+        if (isTooYoung(job, now)) {
             return Optional.empty();
         }
-        if (!tryTakeSearch(job, true, now)) {
+        Set<List<String>> unreservable = job.requests().unreservable(tracker);
+        List<String> closed =
+                planner.closedTo(job, now).stream().map(Window::name).toList();
+        if (unreservable.contains(closed) || !tryTakeSearch(job, true, now)) {
             return Optional.empty();
         }
         Optional<BackfillReservation> found = planner.openEnded(job, now);
         if (found.isEmpty()) {
-            unreservable(job.requests(), now);
+            unreservable.add(closed);
         }
         return found;
-    }
-
-    private void unreservable(RequestClass requests, long now) {
-        requests.unreservableAtInventory = tracker.inventoryChangeCount();
-        requests.unreservableAtRelease = tracker.releaseCount();
-        requests.unreservableUntilMillis = now + RETRY_MILLIS;
     }
 
     /** Counts a search against this pass's limit. If that is used up, it schedules another pass and returns false. */

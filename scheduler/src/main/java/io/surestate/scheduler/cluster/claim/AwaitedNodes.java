@@ -9,6 +9,8 @@ import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.statemachine.job.NextElements;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,9 +36,7 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
         for (PendingJobs.Entry entry : pending.entries()) {
             Job job = entry.job();
             long until = JobFacts.queuedSince(job) + reserveAfter;
-            if (until <= calendar.now()
-                    || !lacksResources(entry)
-                    || open.reservations().has(job.getUid())) {
+            if (until <= calendar.now() || !lacksResources(entry, open) || hasReservation(job, open)) {
                 continue;
             }
             Place place = new Place(
@@ -61,8 +61,30 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
         return List.copyOf(byPlace.values());
     }
 
-    private static boolean lacksResources(PendingJobs.Entry entry) {
+    /** An element also stands for those of its array that are not created yet, which have none. */
+    private static boolean hasReservation(Job job, OpenNodes open) {
+        ClusterState state = open.tracker().state();
+        return open.reservations().has(job.getUid())
+                && !NextElements.follow(
+                        state,
+                        job,
+                        job.getUid()::equals,
+                        open.calendar().now() - state.meta().getWallOffsetMillis());
+    }
+
+    private static boolean lacksResources(PendingJobs.Entry entry, OpenNodes open) {
         SearchFailure failure = entry.requests().lastFailure;
-        return entry.limited().violation().isEmpty() && failure != null && failure.is(WaitCode.WAIT_CODE_RESOURCES);
+        return entry.limited().violation().isEmpty()
+                && failure != null
+                && (failure.is(WaitCode.WAIT_CODE_RESOURCES) || (failure.countsJobsAhead() && hasQuota(entry, open)));
+    }
+
+    /** Backfill tries a job again, and then also counts the quota that is reserved for jobs behind it. */
+    private static boolean hasQuota(PendingJobs.Entry entry, OpenNodes open) {
+        UsageTracker tracker = open.tracker();
+        return open.forPreemptionBy(entry.job(), 0)
+                .withReservedQuota(Claimant.starting(tracker, entry), tracker.usage())
+                .violation(entry.job().getTenant(), entry.requests().request(tracker))
+                .isEmpty();
     }
 }

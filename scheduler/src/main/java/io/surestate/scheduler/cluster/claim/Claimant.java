@@ -30,9 +30,15 @@ import java.util.stream.Stream;
  *
  * @param gang is the request
  * @param millis how long the job may keep what it gets
+ * @param predicted how long it is expected to keep that
  * @param places how many tasks and spares it must get, or 0 if any placement will do
  */
-public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accounts, long millis, int places) {
+public record Claimant(
+        Kind kind, Job job, PendingGang gang, QuotaAccounts accounts, long millis, long predicted, int places) {
+    private Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accounts, long millis, int places) {
+        this(kind, job, gang, accounts, millis, millis, places);
+    }
+
     /** Why it wants them. */
     public enum Kind {
         START,
@@ -68,8 +74,8 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
         List<PendingGang.Joined> joined = Stream.concat(
                         entry.tasks().stream()
                                 .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
-                                .map(task -> new PendingGang.Joined(task.getGroup(), task.getIndex(), task.getNode())),
-                        tracker.state().sparesOf(job.getUid()).stream().map(Claimant::joined))
+                                .map(task -> joined(tracker, task.getGroup(), task.getIndex(), task.getNode())),
+                        tracker.state().sparesOf(job.getUid()).stream().map(held -> joined(tracker, held)))
                 .toList();
         PendingGang gang = gang(tracker, job, job.getSpec(), joined, SuspectNodes.forGrowth(job));
         return new Claimant(Kind.GROWTH, job, gang, tracker.rules().accounts(job), left, 0);
@@ -92,7 +98,11 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
         Set<String> excluded = new TreeSet<>(SuspectNodes.forGrowth(job));
         excluded.addAll(job.getStatus().getRestart().getSuspectNodesList());
         PendingGang any = gang(
-                tracker, job, job.getSpec(), kept.stream().map(Claimant::joined).toList(), excluded);
+                tracker,
+                job,
+                job.getSpec(),
+                kept.stream().map(held -> joined(tracker, held)).toList(),
+                excluded);
         PendingGang gang = any.withVariants(any.variants().stream()
                         .filter(variant -> any.variants().size() == 1
                                 || kept.stream().allMatch(one -> isOf(tracker, variant, one)))
@@ -123,8 +133,12 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
                         .withHung(tracker.hungPaths().filterFor(job)));
     }
 
-    private static PendingGang.Joined joined(Allocation held) {
-        return new PendingGang.Joined(held.getTask().getGroup(), held.getTask().getIndex(), held.getNode());
+    private static PendingGang.Joined joined(UsageTracker tracker, Allocation held) {
+        return joined(tracker, held.getTask().getGroup(), held.getTask().getIndex(), held.getNode());
+    }
+
+    private static PendingGang.Joined joined(UsageTracker tracker, String group, int index, String node) {
+        return new PendingGang.Joined(group, index, node, tracker.spec(node).getDomainsList());
     }
 
     /** Returns whether an allocation has the devices that this alternative asks for, so that the gang does not mix models. */
@@ -151,7 +165,12 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
 
     /** Returns the claim with another request, of which it must get so many tasks and spares. */
     public Claimant asking(PendingGang other, int count) {
-        return new Claimant(kind, job, other, accounts, millis, count);
+        return new Claimant(kind, job, other, accounts, millis, predicted, count);
+    }
+
+    /** Returns the claim of a job that is predicted to run for so long. */
+    public Claimant runningFor(long runTime) {
+        return new Claimant(kind, job, gang, accounts, millis, runTime, places);
     }
 
     /** Returns a gang with only the tasks that the request adds, for sums of what it needs. */
@@ -165,7 +184,9 @@ public record Claimant(Kind kind, Job job, PendingGang gang, QuotaAccounts accou
             for (TaskGroup group : variant.getGroupsList()) {
                 int count = GroupSize.target(group) - tasks(gang, group);
                 if (count > 0) {
-                    missing.addGroupsBuilder().setCount(count).setResources(group.getResources());
+                    missing.addGroupsBuilder()
+                            .setCount(places == 0 ? count : Math.min(places, count))
+                            .setResources(group.getResources());
                 }
             }
             variants.add(missing.build());

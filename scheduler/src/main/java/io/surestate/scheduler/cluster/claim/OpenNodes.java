@@ -23,6 +23,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -77,10 +78,14 @@ public record OpenNodes(
     public Object kept() {
         return List.of(
                 reservations.all().stream()
-                        .map(one -> List.of(one.job().getUid(), one.reserved()))
+                        .map(one -> List.of(rank(one.job()), one.reserved(), one.start()))
                         .toList(),
-                quota.stream().map(one -> one.job().getUid()).toList(),
-                awaited.stream().map(one -> one.job().getUid()).toList());
+                quota.stream().map(one -> rank(one.job())).toList(),
+                awaited.stream().map(one -> rank(one.job())).toList());
+    }
+
+    private Object rank(Job holder) {
+        return List.of(holder.getUid(), tracker.rules().priority(holder));
     }
 
     private OpenNodes keptFor(Predicate<Job> holders) {
@@ -136,9 +141,12 @@ public record OpenNodes(
 
     /** Returns the shortest time limit with which a queued job would be kept off as much as this one is. */
     public long sameFromMillis(Claimant claimant) {
+        long overrun = claimant.millis() - claimant.predicted();
         return LongStream.concat(
                         closedTo(claimant).stream().mapToLong(Window::start),
-                        binding(claimant).all().stream().flatMapToLong(one -> one.start().stream()))
+                        binding(claimant).all().stream()
+                                .flatMapToLong(one ->
+                                        one.start().stream().map(start -> one.tentative() ? start + overrun : start)))
                 .map(start -> Math.min(claimant.millis(), start - calendar.now() + 1))
                 .reduce(0, Math::max);
     }
@@ -185,7 +193,7 @@ public record OpenNodes(
     private BackfillReservations binding(Claimant claimant) {
         return reservations
                 .filter(one -> yields(claimant, one.job()))
-                .binding(claimant.job(), claimant.millis(), claimant.millis(), calendar.now());
+                .binding(claimant.job(), claimant.millis(), claimant.predicted(), calendar.now());
     }
 
     private boolean yields(Claimant claimant, Job holder) {
@@ -198,12 +206,17 @@ public record OpenNodes(
         };
     }
 
+    /** Returns the job's wait for few domains, as of now. */
+    public DomainWait domainWait(Job job) {
+        return DomainWait.of(
+                tracker.state(), job, calendar.now() - tracker.state().meta().getWallOffsetMillis());
+    }
+
     /** A gang that started small in order to be on few domains enters no further one until its wait is over. */
     private NodeScope withinDomainWait(JobEntry entry, NodeScope scope) {
         ClusterState state = tracker.state();
         Job job = entry.job();
-        DomainWait wait =
-                DomainWait.of(state, job, calendar.now() - state.meta().getWallOffsetMillis());
+        DomainWait wait = domainWait(job);
         if (!wait.isActive()) {
             return scope;
         }
@@ -226,15 +239,46 @@ public record OpenNodes(
     /** Works like {@link #place}, but also keeps off the nodes of these windows. */
     public QuotaPlacer.Result placeOutside(
             List<Window> avoided, DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
-        QuotaPlacer.Result result = new QuotaPlacer(scheduler, tracker)
+        QuotaPlacer.Result result = search(avoided, scheduler, claimant, usage);
+        if (result.placement().isEmpty() && claimant.kind() == Claimant.Kind.RESTART) {
+            result = withinGuarantee(avoided, scheduler, claimant, usage).orElse(result);
+        }
+        result.placement()
+                .ifPresent(gang -> usage.add(
+                        claimant.accounts(), tracker.held(gang), 1, claimant.kind() == Claimant.Kind.START ? 1 : 0));
+        return result;
+    }
+
+    /** A guarantee overrides what is kept for other tenants. Starts and growth claim that when they preempt, which a move never does. */
+    private Optional<QuotaPlacer.Result> withinGuarantee(
+            List<Window> avoided, DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
+        Job job = claimant.job();
+        int deepest = tracker.rules().isPreemptible(job)
+                ? 0
+                : tracker.tree().ancestry(job.getTenant()).size();
+        for (int level = deepest; level > 0; level--) {
+            OpenNodes wider = forPreemptionBy(job, level);
+            if (wider.binding(claimant).all().size() < binding(claimant).all().size()) {
+                QuotaPlacer.Result result = wider.search(avoided, scheduler, claimant, usage);
+                if (result.placement()
+                                .map(gang -> usage.guaranteeLevel(job.getTenant(), tracker.measure(gang)))
+                                .orElse(0)
+                        >= level) {
+                    return Optional.of(result);
+                }
+                result.placement().ifPresent(borrowed -> scheduler.undo());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private QuotaPlacer.Result search(
+            List<Window> avoided, DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
+        return new QuotaPlacer(scheduler, tracker)
                 .place(
                         claimant.gang(),
                         claimant.accounts(),
                         withReservedQuota(claimant, usage),
                         scopeOutside(avoided, claimant));
-        result.placement()
-                .ifPresent(gang -> usage.add(
-                        claimant.accounts(), tracker.held(gang), 1, claimant.kind() == Claimant.Kind.START ? 1 : 0));
-        return result;
     }
 }

@@ -15,6 +15,7 @@ import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
+import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.BitSet;
@@ -83,7 +84,8 @@ public final class PendingJobs {
     private record NodesOf(RequestClass requests, UsageTracker tracker) implements Supplier<BitSet> {
         @Override
         public BitSet get() {
-            return requests.nodes(tracker);
+            // A job that fits no hardware is in no part, so its turn holds back no other job.
+            return requests.wasInfeasible() ? new BitSet() : requests.nodes(tracker);
         }
     }
 
@@ -108,6 +110,7 @@ public final class PendingJobs {
     private long nextId;
     private long classesCreated;
     private boolean groups = true;
+    private Predicate<Job> lastOfPlan = job -> false;
 
     public PendingJobs(JobQueue queue, UsageTracker tracker) {
         this.queue = queue;
@@ -121,6 +124,22 @@ public final class PendingJobs {
     /** Queues further jobs without a group, so that no pass skips them. */
     public void stopGrouping() {
         groups = false;
+    }
+
+    /** Makes each plan end after one of these jobs too. */
+    public void endPlansAfter(Predicate<Job> jobs) {
+        lastOfPlan = jobs;
+    }
+
+    /**
+     * Returns whether a plan must end after this job, because its commit queues the next elements of an array.
+     *
+     * @param placed accepts the uids of the plan's jobs
+     */
+    public boolean endsPlan(Job job, Predicate<String> placed, long timestamp) {
+        ClusterState state = tracker.state();
+        return NextElements.follow(state, job, placed, timestamp - state.meta().getWallOffsetMillis())
+                || lastOfPlan.test(job);
     }
 
     public int size() {

@@ -10,6 +10,7 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.JobGrant;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,12 +60,8 @@ public final class RequestClass {
     public long feasibilityCheckedAtInventory = NEVER;
     /** Records when time limits gave it no start time. */
     public long noStartTimeAtRelease = NEVER;
-    /** Records when it got no open-ended reservation. */
-    public long unreservableAtInventory = NEVER;
-    /** Records the release count at the same moment. */
-    public long unreservableAtRelease = NEVER;
-    /** Unless the inventory changes, no open-ended reservation is tried before this timestamp. */
-    public long unreservableUntilMillis;
+    /** Holds the {@link UsageTracker#lastingChangeCount} at which its tenant's quota could never have sufficed. */
+    public long noQuotaAtLastingChange = NEVER;
 
     /** Records when {@link #fitsUsable} was computed. */
     public long usableCheckedAtInventory = NEVER;
@@ -82,6 +79,8 @@ public final class RequestClass {
 
     private final TreeMap<Long, Integer> jobsByLimit = new TreeMap<>();
     private final Map<Object, SearchFailure> failures = new LinkedHashMap<>();
+    private final Set<List<String>> unreservable = new LinkedHashSet<>();
+    private long unreservableAtLastingChange = NEVER;
     private long failedAtRelease = NEVER;
 
     private long resolvedAtInventory = NEVER;
@@ -103,6 +102,11 @@ public final class RequestClass {
     /** Returns whether it fitted the empty cluster when that was last checked, or was placed since. */
     public boolean wasFeasible() {
         return feasibilityCheckedAtInventory != NEVER && infeasibleAtInventory == NEVER;
+    }
+
+    /** Returns whether it did not fit the empty cluster when that was last checked. */
+    public boolean wasInfeasible() {
+        return infeasibleAtInventory != NEVER;
     }
 
     /** Records a placement, which proves that the class fits the empty cluster. */
@@ -186,6 +190,15 @@ public final class RequestClass {
             variants = tracker.state().accelerators().alternatives(key.needs());
             request = tracker.meter().atLeast(variants.isEmpty() ? key.needs() : variants.get(0));
         }
+    }
+
+    /** Returns the names of each set of closed windows with which it gets no open-ended reservation. The caller adds to them. */
+    public Set<List<String>> unreservable(UsageTracker tracker) {
+        if (unreservableAtLastingChange != tracker.lastingChangeCount()) {
+            unreservableAtLastingChange = tracker.lastingChangeCount();
+            unreservable.clear();
+        }
+        return unreservable;
     }
 
     /** Returns the failure under these restrictions, if nothing was released since. */

@@ -5,6 +5,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.GrowthParts;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.preemption.PreemptionRights.Extent;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -63,7 +64,7 @@ final class ClaimSearch {
     }
 
     Optional<Preemption> find(PreemptionPlan plan) {
-        for (int level : levelsWithRoom) {
+        for (int level : levels(plan)) {
             Optional<Preemption> reclaimed = find(plan, level, Extent.BORROWERS);
             if (reclaimed.isPresent()) {
                 return byClass && !reclaimed.get().victims().gangs().isEmpty()
@@ -72,6 +73,16 @@ final class ClaimSearch {
             }
         }
         return byClass || byPriority ? byAnyRight(plan, Extent.ALL) : Optional.empty();
+    }
+
+    /** What a gang adds is no safer than its minimum size. If it reclaimed at a deeper level, two gangs could take from each other for ever. */
+    private List<Integer> levels(PreemptionPlan plan) {
+        int deepest = claimant.kind() == Claimant.Kind.GROWTH ? plan.levelOf(claimant.job()) : Integer.MAX_VALUE;
+        return levelsWithRoom.stream()
+                .map(level -> Math.min(level, deepest))
+                .filter(level -> level > 0)
+                .distinct()
+                .toList();
     }
 
     private Optional<Preemption> byAnyRight(PreemptionPlan plan, Extent extent) {
@@ -104,13 +115,11 @@ final class ClaimSearch {
     }
 
     private Optional<Preemption> find(PreemptionPlan plan, int level, Extent extent) {
-        PreemptionRights rights = new PreemptionRights(
-                tracker, claimant.job(), level, extent, open.calendar().now());
-        VictimTrials trials =
-                new VictimTrials(plan, rights, open.forPreemptionBy(claimant.job(), level), claimant, least);
+        PreemptionRights rights = rights(level, extent);
+        VictimTrials trials = trials(plan, rights, claimant);
         List<Victim> candidates = trials.useful(plan.candidates(rights));
         Optional<Preemption> found = Optional.empty();
-        for (Claimant request : ReclaimedSize.requests(claimant)) {
+        for (Claimant request : GrowthParts.of(claimant)) {
             for (Claimant size :
                     found.isEmpty() ? sizes(plan, rights, trials, request, candidates) : List.<Claimant>of()) {
                 if (found.isEmpty()) {
@@ -122,7 +131,21 @@ final class ClaimSearch {
             }
         }
         searches += trials.searches();
-        return found;
+        // A claimant that fits on other devices, once the tasks there have stopped, borrows those.
+        return found.filter(some -> some.victims().gangs().isEmpty()
+                || !rights.needsDeviceClass()
+                || trials(plan, rights(0, extent), trials.claimant())
+                        .fits(List.of())
+                        .isEmpty());
+    }
+
+    private PreemptionRights rights(int level, Extent extent) {
+        return new PreemptionRights(
+                tracker, claimant.job(), level, extent, open.calendar().now());
+    }
+
+    private VictimTrials trials(PreemptionPlan plan, PreemptionRights rights, Claimant request) {
+        return new VictimTrials(plan, rights, open.forPreemptionBy(claimant.job(), rights.level()), request);
     }
 
     /** Returns the requests to try: all that the guarantee covers, and then the least that the claimant can use. */

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.preemption;
 import io.surestate.api.AgentFeatures;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -102,14 +103,39 @@ final class GangParts {
         margins.put(group.getName(), margin);
         int first = nodes.firstKey() / size;
         int at = parts.size();
-        for (int number : ShrinkOrder.of(state, group, nodes)) {
+        for (int number : inOrderOfLeaving(state, ShrinkOrder.of(state, group, nodes), slices)) {
             List<Allocation> slice = slices.getOrDefault(number, List.of());
-            margin -= slice.size();
             if (number != first) {
+                margin -= slice.size();
                 parts.add(at, new Part(margin >= 0 ? Role.SURPLUS : Role.MINIMUM, group.getName(), number, slice));
             }
         }
         return slices.getOrDefault(first, List.of());
+    }
+
+    /** Broken slices leave first. On several device models the newest does, since a guarantee may cover only those that the gang began with. */
+    private static List<Integer> inOrderOfLeaving(
+            ClusterState state, List<Integer> numbers, Map<Integer, List<Allocation>> slices) {
+        Comparator<List<Allocation>> order = Comparator.comparingInt(List::size);
+        if (slices.values().stream()
+                        .flatMap(List::stream)
+                        .map(task -> models(state, task))
+                        .distinct()
+                        .count()
+                > 1) {
+            order = order.thenComparing(slice -> AllocationStates.seniority(slice.get(0)), Comparator.reverseOrder());
+        }
+        return numbers.stream()
+                .sorted(Comparator.comparing(number -> slices.getOrDefault(number, List.of()), order))
+                .toList();
+    }
+
+    private static List<String> models(ClusterState state, Allocation task) {
+        return state.node(task.getNode()).stream()
+                .flatMap(node -> node.node().getSpec().getDevicesList().stream())
+                .map(Device::getModel)
+                .distinct()
+                .toList();
     }
 
     /** Returns the parts in the order in which the gang wants to keep them. */

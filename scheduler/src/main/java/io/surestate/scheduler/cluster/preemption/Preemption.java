@@ -1,8 +1,7 @@
 package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.v1.GangPlacement;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.List;
 
 /**
  * The victims whose end lets a claimant have this placement.
@@ -23,11 +22,15 @@ record Preemption(PreemptionRights rights, VictimSet victims, GangPlacement plac
                 : sparesPriority(other);
     }
 
-    /** Returns whether both take from one tenant, and the other takes a job of a higher priority there. */
+    /** Returns whether it spares one of the other's gangs, and takes in its place only jobs of that tenant with a lower priority. */
     private boolean sparesPriority(Preemption other) {
-        Map<String, Integer> highest = new TreeMap<>();
-        victims.gangs().forEach(gang -> highest.merge(gang.job.getTenant(), gang.priority, Math::max));
+        List<RunningGang> further = victims.gangs().stream()
+                .filter(gang -> !other.victims.of(gang).containsAll(victims.of(gang)))
+                .toList();
         return other.victims.gangs().stream()
-                .anyMatch(gang -> gang.priority > highest.getOrDefault(gang.job.getTenant(), gang.priority));
+                .filter(gang -> !victims.gangs().contains(gang))
+                .anyMatch(spared -> further.stream()
+                        .allMatch(gang -> gang.priority < spared.priority
+                                && gang.job.getTenant().equals(spared.job.getTenant())));
     }
 }

@@ -144,7 +144,7 @@ public final class PreemptionObstacles {
 
         private boolean canPreempt(PreemptionPlan plan, List<RunningGang> gangs, long time) {
             return rightsAt(time).stream()
-                    .anyMatch(rights -> new VictimTrials(plan, rights, open, claimant, least)
+                    .anyMatch(rights -> new VictimTrials(plan, rights, open, claimant)
                             .fitsWithoutAll(
                                     gangs.stream().flatMap(rights::candidates).toList())
                             .isPresent());

@@ -73,6 +73,15 @@ final class PreemptionPlan {
         return gang.priority <= lowestPriorities.getOrDefault(gang.job.getTenant(), gang.priority);
     }
 
+    /** Returns the guarantee level of the minimum size of a running gang. */
+    int levelOf(Job job) {
+        return running.stream()
+                .filter(gang -> gang.job.getUid().equals(job.getUid()))
+                .mapToInt(gang -> gang.level)
+                .findFirst()
+                .orElse(0);
+    }
+
     List<GangPlacement> gangs() {
         return gangs;
     }
@@ -143,7 +152,7 @@ final class PreemptionPlan {
         if (gang.job.hasReplicaOf() && victims.kindOf(gang) != Victim.Kind.SPARE) {
             stoppedReplicas.add(gang.job);
         }
-        gang.taken.addAll(victims.of(gang));
+        gang.take(victims.of(gang));
         candidates.values().forEach(all -> victims.of(gang).forEach(all::remove));
     }
 }

@@ -8,13 +8,14 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -87,20 +88,20 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
             return Stream.empty();
         }
         boolean young = gang.protectedUntil > now;
-        Set<String> borrowing = borrowedTasks(gang, reach).keySet();
+        Set<Object> borrowing = borrowedTasks(gang, reach).keySet();
         return gang.victims.stream().filter(one -> switch (one.kind()) {
             case SPARE -> one.level <= reach || (!young && gang.level <= reach);
-            case PART -> !young && (gang.level <= reach || borrowing.contains(one.part.group()));
+            case PART -> !young && (gang.level <= reach || borrowing.contains(one.sort()));
             case WHOLE -> !young && gang.level <= reach;
         });
     }
 
-    /** Counts, by group, the tasks of the surplus parts that no guarantee protects from the job. */
-    private static Map<String, Integer> borrowedTasks(RunningGang gang, int reach) {
-        Map<String, Integer> tasks = new TreeMap<>();
+    /** Counts, by {@link Victim#sort}, the tasks of the surplus parts that no guarantee protects from the job. */
+    private static Map<Object, Integer> borrowedTasks(RunningGang gang, int reach) {
+        Map<Object, Integer> tasks = new LinkedHashMap<>();
         gang.victims.stream()
                 .filter(one -> one.part.role() == GangParts.Role.SURPLUS && one.level <= reach)
-                .forEach(one -> tasks.merge(one.part.group(), one.get().size(), Integer::sum));
+                .forEach(one -> tasks.merge(one.sort(), one.get().size(), Integer::sum));
         return tasks;
     }
 
@@ -111,20 +112,19 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
      */
     boolean allows(VictimSet victims, TenantUsage usage) {
         return victims.gangs().stream()
-                .allMatch(gang -> isBorrowed(victims, gang) && leavesGuaranteesFull(victims, gang, usage));
+                .allMatch(gang -> isBorrowed(victims, gang, reach(gang)) && leavesGuaranteesFull(victims, gang, usage));
     }
 
     /** An elastic gang can lose any of its parts, but only as many as it has borrowed. */
-    private boolean isBorrowed(VictimSet victims, RunningGang gang) {
-        int reach = reach(gang);
+    private static boolean isBorrowed(VictimSet victims, RunningGang gang, int reach) {
         if (gang.level <= reach) {
             return true;
         }
-        Map<String, Integer> left = borrowedTasks(gang, reach);
+        Map<Object, Integer> left = borrowedTasks(gang, reach);
         return victims.kindOf(gang) != Victim.Kind.WHOLE
                 && Stream.concat(gang.taken.stream(), victims.of(gang).stream())
                         .filter(one -> one.kind() == Victim.Kind.PART)
-                        .allMatch(one -> left.merge(one.part.group(), -one.get().size(), Integer::sum) >= 0);
+                        .allMatch(one -> left.merge(one.sort(), -one.get().size(), Integer::sum) >= 0);
     }
 
     /** A job that borrows takes the place of one that a guarantee covers only if the tenant's other jobs still fill that guarantee. */
@@ -133,7 +133,9 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
             return true;
         }
         List<TenantTree.Member> ancestry = tracker.tree().ancestry(job.getTenant());
+        boolean borrowed = isBorrowed(victims, gang, level);
         return victims.of(gang).stream()
+                .filter(one -> !borrowed || one.kind() == Victim.Kind.SPARE)
                 .filter(one -> Math.min(one.level, gang.level) > level
                         && !one.held.amounts().isZero())
                 .allMatch(one -> {
@@ -173,15 +175,23 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
                                 group.getName().equals(task.getGroup()) && task.getIndex() < GroupSize.min(group));
     }
 
-    /** Narrows a scope to the guaranteed device classes, if only some classes of the requested devices are guaranteed. */
-    NodeScope onGuaranteedDevices(NodeScope all, Quantities request) {
-        if (level == 0 || request.devices().signum() == 0) {
+    /** Returns whether the guarantee covers only some classes of the devices that the job accepts. */
+    boolean needsDeviceClass() {
+        Quantities request =
+                level == 0 ? Quantities.ZERO : JobFacts.request(tracker.state(), tracker.meter(), job.getSpec());
+        return request.devices().signum() > 0 && !guarantor().guarantees(request, Quantities.ZERO);
+    }
+
+    /** Narrows a scope to the nodes that have those classes. */
+    NodeScope onGuaranteedDevices(NodeScope all) {
+        if (!needsDeviceClass()) {
             return all;
         }
-        TenantTree.Member member = tracker.tree().ancestry(job.getTenant()).get(level - 1);
-        return member.guarantees(request, request)
-                ? all
-                : all.filter(node -> tracker.meter()
-                        .hasAny(tracker.spec(node), member.guaranteed().keySet()));
+        Set<String> classes = guarantor().guaranteed().keySet();
+        return all.filter(node -> tracker.meter().hasAny(tracker.spec(node), classes));
+    }
+
+    private TenantTree.Member guarantor() {
+        return tracker.tree().ancestry(job.getTenant()).get(level - 1);
     }
 }

@@ -17,7 +17,6 @@ import io.surestate.scheduler.queue.QueueVisitor;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -127,7 +126,7 @@ final class PreemptionTurn implements QueueVisitor {
         Optional<GangPlacement> gang = offer(
                 entry.limited(),
                 entry.job(),
-                () -> Claimant.starting(tracker, entry),
+                () -> Claimant.starting(tracker, entry).runningFor(job.predicted()),
                 entry.requests().request(tracker),
                 any -> true);
         gang.ifPresent(placed -> {
@@ -195,11 +194,7 @@ final class PreemptionTurn implements QueueVisitor {
         full = gangs.size() >= GANGS_MAX
                 || searches * tracker.nodes().size() > NODE_VISITS_MAX
                 || tracker.imex().endsPlan(state, gang, gangs.size())
-                || NextElements.follow(
-                        state,
-                        job,
-                        uids::contains,
-                        open.calendar().now() - state.meta().getWallOffsetMillis())
+                || pending.endsPlan(job, uids::contains, open.calendar().now())
                 || job.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING;
         return gang;
     }

@@ -12,7 +12,6 @@ import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.FutureViews;
-import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
 import java.util.Comparator;
@@ -88,10 +87,12 @@ public final class Preemptor {
         PreemptionTurn turn = turn(open, failedStarts);
         for (JobEntry entry : restarting) {
             Job job = entry.job();
-            List<Allocation> kept = tracker.state().nominatedFor(job.getUid()).stream()
-                    .filter(one -> !InPlaceRestart.isSuspect(job, one))
-                    .toList();
-            if (turn.acceptsMore() && turn.mayPreempt(job.getTenant())) {
+            List<Allocation> kept = List.copyOf(tracker.state().nominatedFor(job.getUid()));
+            // A gang starts on its suspect nodes again within seconds unless others are free, so it stops no job to
+            // avoid them.
+            if (job.getStatus().getRestart().getSuspectNodesCount() == 0
+                    && turn.acceptsMore()
+                    && turn.mayPreempt(job.getTenant())) {
                 turn.offer(
                         job.getUid(), job, () -> Claimant.replacing(tracker, job, kept), leastTask(job), any -> true);
             }
@@ -120,7 +121,10 @@ public final class Preemptor {
             Job job = entry.job();
             if (turn.acceptsMore()) {
                 turn.offer(
-                        List.of(job.getUid(), job.getGeneration()),
+                        List.of(
+                                job.getUid(),
+                                job.getGeneration(),
+                                nodes.domainWait(job).isActive()),
                         job,
                         () -> Claimant.growing(tracker, entry, nodes.calendar().now()),
                         leastTask(job),

@@ -8,6 +8,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,43 +22,6 @@ final class ReclaimedSize {
     private ReclaimedSize() {}
 
     /**
-     * Returns the requests to try in turn. What a growing gang places first may take the room of a part that the guarantee would cover,
-     * so it also asks for the tasks and for the spares of each group alone.
-     */
-    static List<Claimant> requests(Claimant claimant) {
-        List<Claimant> requests = new ArrayList<>(List.of(claimant));
-        List<TaskGroup> groups = claimant.kind() == Claimant.Kind.GROWTH
-                ? claimant.job().getSpec().getGroupsList()
-                : List.of();
-        for (TaskGroup group : groups) {
-            if (groups.size() > 1 && Claimant.tasks(claimant.gang(), group) < GroupSize.target(group)) {
-                requests.add(only(claimant, group.getName(), false));
-            }
-        }
-        groups.stream()
-                .filter(group -> group.getSpares() > 0)
-                .forEach(group -> requests.add(only(claimant, group.getName(), true)));
-        return requests;
-    }
-
-    private static Claimant only(Claimant claimant, String name, boolean spares) {
-        List<JobSpec> variants = new ArrayList<>();
-        for (JobSpec variant : claimant.gang().variants()) {
-            JobSpec.Builder only = variant.toBuilder();
-            for (TaskGroup.Builder group : only.getGroupsBuilderList()) {
-                boolean named = group.getName().equals(name);
-                int tasks = Claimant.tasks(claimant.gang(), group.build());
-                group.setSpares(named && spares ? group.getSpares() : 0);
-                if (!named || spares) {
-                    group.setMinCount(tasks).setTargetCount(tasks);
-                }
-            }
-            variants.add(only.build());
-        }
-        return claimant.asking(claimant.gang().withVariants(variants), 0);
-    }
-
-    /**
      * Returns the request for the parts of a placement that the guarantee covers, or empty if that is less than the claimant can use.
      * Spares are reclaimed only by a gang that can add no task.
      *
@@ -68,7 +32,7 @@ final class ReclaimedSize {
         boolean starts = claimant.kind() == Claimant.Kind.START;
         Map<String, TaskGroup> groups = new LinkedHashMap<>();
         claimant.job().getSpec().getGroupsList().forEach(group -> groups.put(group.getName(), group));
-        Map<List<Object>, List<Placement>> parts = new LinkedHashMap<>();
+        Map<String, Map<Integer, List<Placement>>> parts = new LinkedHashMap<>();
         List<Placement> minimum = new ArrayList<>();
         List<Placement> spares = new ArrayList<>();
         for (Placement task : most.getPlacementsList()) {
@@ -79,20 +43,13 @@ final class ReclaimedSize {
                 minimum.add(task);
             } else {
                 int slice = task.getIndex() / Math.max(1, group.getTopology().getSliceTasks());
-                parts.computeIfAbsent(List.of(group.getName(), slice), first -> new ArrayList<>())
+                parts.computeIfAbsent(group.getName(), first -> new LinkedHashMap<>())
+                        .computeIfAbsent(slice, first -> new ArrayList<>())
                         .add(task);
             }
         }
         List<Placement> tasks = new ArrayList<>(minimum);
-        int room = covered.applyAsInt(
-                Stream.concat(minimum.stream(), parts.values().stream().flatMap(List::stream))
-                        .toList());
-        for (List<Placement> part : parts.values()) {
-            if (tasks.size() + part.size() > room) {
-                break;
-            }
-            tasks.addAll(part);
-        }
+        parts.values().forEach(slices -> addCovered(tasks, slices.values(), covered));
         if (!tasks.isEmpty()) {
             return Optional.of(claimant.asking(resized(claimant.gang(), tasks, false), tasks.size()));
         }
@@ -102,15 +59,45 @@ final class ReclaimedSize {
                 : Optional.of(claimant.asking(resized(claimant.gang(), tasks, true), count));
     }
 
+    private static void addCovered(
+            List<Placement> tasks, Collection<List<Placement>> slices, ToIntFunction<List<Placement>> covered) {
+        int room =
+                covered.applyAsInt(Stream.concat(tasks.stream(), slices.stream().flatMap(List::stream))
+                        .toList());
+        for (List<Placement> slice : slices) {
+            if (tasks.size() + slice.size() > room) {
+                break;
+            }
+            tasks.addAll(slice);
+        }
+    }
+
+    /** Counts a group's tasks with the added ones. A broken slice counts whole, since a gang asks for its lost tasks before any other. */
+    private static int inWholeSlices(TaskGroup group, PendingGang gang, List<Placement> added) {
+        List<Integer> indexes = added.stream()
+                .filter(task -> task.getGroup().equals(group.getName()))
+                .map(Placement::getIndex)
+                .toList();
+        if (indexes.isEmpty()) {
+            return Claimant.tasks(gang, group);
+        }
+        int size = Math.max(1, group.getTopology().getSliceTasks());
+        Stream<Integer> joined = gang.joined().stream()
+                .filter(one -> one.group().equals(group.getName()) && !GroupSize.isSpare(group, one.index()))
+                .map(PendingGang.Joined::index);
+        return size
+                * (int) Stream.concat(joined, indexes.stream())
+                        .map(index -> index / size)
+                        .distinct()
+                        .count();
+    }
+
     private static PendingGang resized(PendingGang gang, List<Placement> added, boolean withSpares) {
         List<JobSpec> variants = new ArrayList<>();
         for (JobSpec variant : gang.variants()) {
             JobSpec.Builder resized = variant.toBuilder();
             for (TaskGroup.Builder group : resized.getGroupsBuilderList()) {
-                int count = Claimant.tasks(gang, group.build())
-                        + (int) added.stream()
-                                .filter(task -> task.getGroup().equals(group.getName()))
-                                .count();
+                int count = inWholeSlices(group.build(), gang, added);
                 group.setMinCount(count).setTargetCount(count).setSpares(withSpares ? group.getSpares() : 0);
             }
             variants.add(resized.build());

@@ -32,8 +32,11 @@ final class RunningGang {
     /** Holds the parts that earlier gangs of the plan take. */
     final Set<Victim> taken = new LinkedHashSet<>();
 
-    private final double restart;
-    private final double lostWork;
+    private final long restartMillis;
+    private final long unsavedMillis;
+
+    /** Holds the size of the tasks that the plan leaves it. */
+    private double size;
 
     /** @param held is what each of the parts holds, by their importance */
     RunningGang(
@@ -43,21 +46,34 @@ final class RunningGang {
         this.parts = parts;
         this.guarantees = guarantees;
         this.protectedUntil = JobFacts.startedAt(job) + rules.minRunMillis(job);
-        Quantities working = Quantities.ZERO;
         int least = Integer.MAX_VALUE;
         for (int at = held.size() - 1; at >= 0; at--) {
             GangParts.Part part = parts.byImportance().get(at);
             Victim victim = new Victim(this, part, held.get(at), guarantees.level(part.allocations()));
             victims.add(victim);
-            working = part.role() == GangParts.Role.SPARE ? working : working.plus(victim.held.amounts());
             least = part.isOfMinimum() ? Math.min(least, victim.level) : least;
         }
         this.level = least;
-        double size = QuotaMeter.size(working);
+        this.size = workingSize();
         long saved = Math.max(
                 JobFacts.startedAt(job), job.getStatus().getCheckpoint().getCommittedMillis());
-        this.restart = size * Math.max(1, JobFacts.restartMillis(job.getSpec()));
-        this.lostWork = savesWhenStopped(job) ? 0 : size * Math.max(0, now - saved);
+        this.restartMillis = Math.max(1, JobFacts.restartMillis(job.getSpec()));
+        this.unsavedMillis = savesWhenStopped(job) ? 0 : Math.max(0, now - saved);
+    }
+
+    private double workingSize() {
+        Quantities working = Quantities.ZERO;
+        for (Victim one : victims) {
+            working =
+                    one.kind() == Victim.Kind.SPARE || taken.contains(one) ? working : working.plus(one.held.amounts());
+        }
+        return QuotaMeter.size(working);
+    }
+
+    /** Records that a gang of the plan takes these parts. */
+    void take(List<Victim> lost) {
+        taken.addAll(lost);
+        size = workingSize();
     }
 
     /** A gang with a checkpoint signal counts only once it has shown that it writes checkpoints. */
@@ -77,8 +93,8 @@ final class RunningGang {
     double harm(Victim.Kind kind) {
         return switch (kind) {
             case SPARE -> 0;
-            case PART -> restart;
-            case WHOLE -> restart + lostWork;
+            case PART -> size * restartMillis;
+            case WHOLE -> size * (restartMillis + unsavedMillis);
         };
     }
 

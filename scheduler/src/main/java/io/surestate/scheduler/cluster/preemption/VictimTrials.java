@@ -1,6 +1,5 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.scheduler.DefaultScheduler;
@@ -39,13 +38,12 @@ final class VictimTrials {
     private PendingGang missing;
     private int searches;
 
-    /** @param least is what the claimant takes at least */
-    VictimTrials(PreemptionPlan plan, PreemptionRights rights, OpenNodes open, Claimant claimant, Quantities least) {
+    VictimTrials(PreemptionPlan plan, PreemptionRights rights, OpenNodes open, Claimant claimant) {
         this.plan = plan;
         this.tracker = plan.tracker;
         this.rights = rights;
         this.open = open;
-        this.scope = rights.onGuaranteedDevices(open.scope(claimant), least);
+        this.scope = rights.onGuaranteedDevices(open.scope(claimant));
         this.usable = open.usable(claimant);
         this.positions = plan.views.positionsOf(usable);
         this.claimant = claimant;

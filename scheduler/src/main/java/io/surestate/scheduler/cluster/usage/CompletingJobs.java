@@ -14,7 +14,7 @@ public final class CompletingJobs {
     /** Maps job uids to their deadlines, earliest first. */
     private final Map<String, Long> deadlines = new LinkedHashMap<>();
 
-    /** A gang that has restarted in place goes on, although its old tasks have ended. */
+    /** A gang that has started again goes on, although its old tasks have ended. */
     void taskStarted(String jobUid) {
         deadlines.remove(jobUid);
     }

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -56,11 +58,11 @@ public final class QuotaPlacer {
      * Places a gang within its tenant's quota.
      *
      * <p>A request may leave the class of its devices open, so a quota on that class can be checked only after
-     * placement. If it is exceeded, the gang is tried again at a size that this quota allows, and then on nodes without
+     * placement. If it is exceeded, the gang is tried again at a size that this quota allows, and then on the fewest nodes of
      * that class.
      */
     public Result place(PendingGang gang, QuotaAccounts accounts, TenantUsage usage, NodeScope scope) {
-        if (accounts.limits().isEmpty() && !usage.tree().hasMaximum(accounts.tenant())) {
+        if (!isLimited(accounts, usage)) {
             return new Result(scheduler.take(gang, scope), Optional.empty());
         }
         Result first = withinNodeLimits(gang, accounts, usage, scope);
@@ -72,14 +74,34 @@ public final class QuotaPlacer {
             Set<String> avoided = new TreeSet<>(classes);
             last = smaller.placement().isPresent()
                     ? smaller
-                    : attempt(
-                            gang,
-                            accounts,
-                            usage,
-                            scope.filter(node -> !tracker.meter().hasAny(tracker.spec(node), avoided)),
-                            Set.of());
+                    : avoiding(
+                            node -> tracker.meter().hasAny(tracker.spec(node), avoided),
+                            last.undone(),
+                            allowed -> attempt(gang, accounts, usage, scope.filter(allowed), Set.of()));
         }
         return last.placement().isPresent() ? last : first;
+    }
+
+    /** Tries a gang without some nodes, and then with as few as it needs of those among them that it had. */
+    private Result avoiding(Predicate<String> avoided, List<String> had, Function<Predicate<String>, Result> attempt) {
+        List<String> further = had.stream().distinct().filter(avoided).toList();
+        IntFunction<Result> with =
+                count -> attempt.apply(avoided.negate().or(new TreeSet<>(further.subList(0, count))::contains));
+        Result without = with.apply(0);
+        if (without.placement().isPresent() || without.violation().isPresent() || further.size() < 2) {
+            return without;
+        }
+        OptionalInt needed = Bisection.first(1, further.size(), count -> {
+            Result tried = with.apply(count);
+            tried.placement().ifPresent(taken -> scheduler.undo());
+            return tried.placement().isPresent() || tried.violation().isPresent();
+        });
+        return needed.isPresent() ? with.apply(needed.getAsInt()) : without;
+    }
+
+    /** Returns whether a maximum quota or a class limit applies. */
+    public static boolean isLimited(QuotaAccounts accounts, TenantUsage usage) {
+        return !accounts.limits().isEmpty() || usage.tree().hasMaximum(accounts.tenant());
     }
 
     /** If the gang takes too many nodes, it is tried on those that its holder has, with as many of the others as the limit allows. */

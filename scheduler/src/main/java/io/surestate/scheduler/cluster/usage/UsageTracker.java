@@ -10,6 +10,7 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.TaskRef;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -19,6 +20,7 @@ import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
@@ -62,6 +64,7 @@ public final class UsageTracker {
     private List<PreallocatedNodes> preallocated = List.of();
     private long releaseCount;
     private long inventoryChangeCount;
+    private long lastingChangeCount;
     private long imexAtInventory = -1;
     private HungPaths hungPaths = new HungPaths(ClusterState.empty());
     private long hungPathsAtInventory = -1;
@@ -129,6 +132,7 @@ public final class UsageTracker {
     public void setPreallocated(List<PreallocatedNodes> changed) {
         if (!changed.equals(preallocated)) {
             preallocated = changed;
+            lastingChangeCount++;
             released();
         }
     }
@@ -158,6 +162,11 @@ public final class UsageTracker {
     /** Counts the changes of nodes and settings after which a job that did not fit the empty cluster might fit it. */
     public long inventoryChangeCount() {
         return inventoryChangeCount;
+    }
+
+    /** Counts the changes of what would be free once all jobs have ended: those of the inventory, and the releases of services. */
+    public long lastingChangeCount() {
+        return lastingChangeCount;
     }
 
     public HungPaths hungPaths() {
@@ -190,6 +199,7 @@ public final class UsageTracker {
 
     private void inventoryChanged() {
         inventoryChangeCount++;
+        lastingChangeCount++;
         releaseCount++;
     }
 
@@ -291,13 +301,14 @@ public final class UsageTracker {
             }
             if (current.isEmpty() || current.get().getState() != old.getState()) {
                 released();
+                lastingChangeCount += PlacementViews.ends(state, old) ? 0 : 1;
                 if (current.filter(one -> one.getState() == AllocationState.ALLOCATION_STATE_BOUND)
                         .isPresent()) {
                     completing.taskStarted(old.getTask().getJobUid());
                 }
                 if (current.filter(UsageTracker::counts).isEmpty()) {
                     count(old, before, -1);
-                    if (old.hasTask()) {
+                    if (endsWithItsGang(old)) {
                         completing.taskEnded(old.getTask().getJobUid(), now);
                     }
                 }
@@ -305,7 +316,20 @@ public final class UsageTracker {
         }
         after.allocations().stream()
                 .filter(allocation -> before.allocation(allocation.getId()).isEmpty())
-                .forEach(allocation -> count(allocation, after, 1));
+                .forEach(allocation -> {
+                    count(allocation, after, 1);
+                    completing.taskStarted(allocation.getTask().getJobUid());
+                });
+    }
+
+    /** A gang goes on without a spare, and without a task that has left it or runs elsewhere by now. */
+    private boolean endsWithItsGang(Allocation allocation) {
+        TaskRef ended = allocation.getTask();
+        return following
+                .job(ended.getJobUid())
+                .flatMap(entry -> entry.task(ended.getGroup(), ended.getIndex()))
+                .filter(task -> !task.getLeaving() && task.getAllocationId().equals(allocation.getId()))
+                .isPresent();
     }
 
     private void count(NodeEntry entry, int sign) {

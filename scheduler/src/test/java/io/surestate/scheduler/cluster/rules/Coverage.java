@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Tenant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import java.util.Objects;
  * covered by a top-level tenant.
  */
 final class Coverage {
+    /** A gang has fewer allocations than this. Its whole minimum size has the place of the oldest. */
+    private static final int PLACES = 100;
+
     private final Policy policy;
     private final List<Ranked> ranked = new ArrayList<>();
     private final Map<String, Ranked> byId = new HashMap<>();
@@ -28,7 +32,8 @@ final class Coverage {
             gang.spec().getGroupsList().forEach(group -> order.addAll(gang.spares(group)));
             long[] places = order.stream().mapToLong(Held::place).sorted().toArray();
             for (int i = 0; i < places.length; i++) {
-                Ranked one = new Ranked(gang, order.get(i).amounts(), places[i]);
+                Ranked one = new Ranked(
+                        gang, order.get(i).amounts(), places[i < minimum(gang).size() ? 0 : i] * PLACES + i);
                 ranked.add(one);
                 byId.put(order.get(i).id(), one);
             }
@@ -47,7 +52,11 @@ final class Coverage {
         if (Slot.minimum(group) == group.getCount()) {
             return List.of();
         }
-        List<List<Held>> parts = gang.parts(group);
+        List<List<Held>> parts = new ArrayList<>(gang.parts(group));
+        // A broken slice is the first to leave, unless the others meet in it, and then the newest is.
+        parts.subList(Math.min(1, parts.size()), parts.size())
+                .sort(Comparator.comparingInt((List<Held> part) -> -part.size())
+                        .thenComparingLong(part -> part.get(0).place()));
         int needed = 0;
         for (int tasks = 0; tasks < Slot.minimum(group) && needed < parts.size(); needed++) {
             tasks += parts.get(needed).size();

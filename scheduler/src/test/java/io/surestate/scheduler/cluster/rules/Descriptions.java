@@ -6,6 +6,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,11 +71,13 @@ final class Descriptions {
         lines.addAll(model.history.lines);
         lines.add("state at " + time(model.now) + ", in service " + Host.names(model.inService) + ":");
         model.gangs.forEach(gang -> lines.add("  " + gang(model, gang)));
-        model.reservations.forEach(
-                one -> lines.add("  reserved for " + one.job().getName() + ": "
-                        + one.reserved().nodes()
-                        + (one.start().isPresent() ? " from " + time(one.start().getAsLong()) : "")));
+        model.reservations.forEach(one -> lines.add("  " + reservation(one)));
         return "  " + String.join("\n  ", lines);
+    }
+
+    private static String reservation(BackfillReservation one) {
+        return "reserved for " + one.job().getName() + ": " + one.reserved().nodes()
+                + (one.start().isPresent() ? " from " + time(one.start().getAsLong()) : "");
     }
 
     /** Lists the plans and events of a run that is compared with another. */

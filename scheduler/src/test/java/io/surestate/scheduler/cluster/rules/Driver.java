@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.view.NodeSignals;
@@ -31,6 +32,7 @@ final class Driver {
 
     private ClusterQueue queue;
     private VirtualScheduler scheduler;
+    private boolean passesEverySecond;
 
     /**
      * Says how a cluster is run.
@@ -58,6 +60,11 @@ final class Driver {
         VirtualScheduler connected = new VirtualScheduler(cluster, queue);
         state().jobs().forEach(entry -> queue.update(entry.job()));
         return connected;
+    }
+
+    /** Makes the times of the passes independent of what happens. */
+    void passEverySecond() {
+        passesEverySecond = true;
     }
 
     void newLeader() {
@@ -103,7 +110,12 @@ final class Driver {
         long until = now() + millis;
         settle();
         while (now() < until) {
-            cluster.advance(Math.min(until, Math.min(queue.nextPlanMillis(), controllers.nextMillis())));
+            long forced = passesEverySecond ? (now() / 1_000 + 1) * 1_000 : Long.MAX_VALUE;
+            cluster.advance(
+                    Math.min(Math.min(until, forced), Math.min(queue.nextPlanMillis(), controllers.nextMillis())));
+            if (now() == forced) {
+                queue.planned(Plan.getDefaultInstance(), Map.of());
+            }
             settle();
         }
     }
@@ -145,5 +157,14 @@ final class Driver {
             scheduler.sync();
             queue.planned(plan, Map.of());
         });
+        if (!holders(before).equals(holders(reservations()))) {
+            history.note("  reserved: " + holders(reservations()));
+        }
+    }
+
+    private static List<String> holders(List<BackfillReservation> reservations) {
+        return reservations.stream()
+                .map(one -> one.job().getName() + one.reserved().nodes())
+                .toList();
     }
 }

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /** Counts how often each check was exercised and violated, over any number of clusters. */
 final class Findings {
-    private static final int SEEDS_LISTED = 8;
-    private static final int EXAMPLES = 3;
+    private static final int SEEDS_LISTED = 40;
+    private static final int EXAMPLES = 12;
     private static final double[] RATIOS = {1, 1.1, 1.25, 1.5, 2, 4, Double.POSITIVE_INFINITY};
 
     private final Map<Check, Tally> tallies = new EnumMap<>(Check.class);

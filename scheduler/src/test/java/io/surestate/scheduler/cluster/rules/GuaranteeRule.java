@@ -48,6 +48,9 @@ record GuaranteeRule(Findings findings, Model model) {
                         Corner.MOVES_PREEMPT_NOTHING, !trial.taker.givenUp().isEmpty())
                 || findings.excuses(Corner.BORROWER_DOES_NOT_RUN_YET, victims.isEmpty())
                 || findings.excuses(
+                        Corner.MAXIMUM_NEEDS_MIX_OF_MODELS,
+                        trial.needsMixOfModels(running.withAllPermitted(victims.orElseThrow())))
+                || findings.excuses(
                         Corner.GROUPS_NEED_EXACT_COMBINATION,
                         running.haveDeadEnd(running.withAllPermitted(victims.orElseThrow())));
         findings.check(check, model, holds, () -> trial.taker + " could preempt " + victims.orElseThrow());

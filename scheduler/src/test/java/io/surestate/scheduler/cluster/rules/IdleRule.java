@@ -35,7 +35,7 @@ record IdleRule(Findings findings) {
                 check,
                 model,
                 fit.isEmpty()
-                        || findings.excuses(Corner.MAXIMUM_NEEDS_MIX_OF_MODELS, trial.needsMixOfModels())
+                        || findings.excuses(Corner.MAXIMUM_NEEDS_MIX_OF_MODELS, trial.needsMixOfModels(List.of()))
                         || findings.excuses(Corner.DELAYED_GROWTH_KEEPS_ITS_TURN, isBehindDelayedGrowth(model, taker))
                         || findings.excuses(Corner.BROKEN_SLICE_KEEPS_QUOTA, trial.lacksQuotaBesideBrokenSlices())
                         || findings.excuses(Corner.GROUPS_NEED_EXACT_COMBINATION, trial.hasDeadEnd(List.of(), 0)),

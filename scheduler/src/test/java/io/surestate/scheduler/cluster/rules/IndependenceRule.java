@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ final class IndependenceRule {
     private final Findings findings;
     private final Scenario scenario;
     private final Driver alone;
+    private final List<Scenario.Event> played = new ArrayList<>();
     private boolean otherNodes;
     private boolean diverged;
 
@@ -27,12 +29,15 @@ final class IndependenceRule {
         if (diverged) {
             return;
         }
-        if (event.part() != 1) {
-            event.action().accept(alone);
-        }
-        alone.pause();
+        played.add(event);
+        play(event, alone, event.part() != 1);
         String differences = Standing.differences(outcome(both), outcome(alone));
         diverged = !differences.isEmpty();
+        Map<String, List<String>> own = nodes(alone);
+        nodes(both)
+                .forEach((job, nodes) -> otherNodes |=
+                        nodes.size() == own.getOrDefault(job, nodes).size()
+                                && !nodes.equals(own.getOrDefault(job, nodes)));
         if (diverged
                 && findings.excuses(
                         Corner.PACKING_LEARNS_FROM_ALL_PARTS,
@@ -43,17 +48,36 @@ final class IndependenceRule {
                 scenario.hasOneTenant()
                         ? Check.PARTS_OF_ONE_TENANT_ARE_INDEPENDENT
                         : Check.PARTS_WITH_OWN_TENANTS_ARE_INDEPENDENT,
-                !diverged,
+                !diverged || isMatterOfTiming(),
                 () -> describe(differences, both));
-        otherNodes |= !nodes(both).equals(nodes(alone));
+
         if (!diverged
                 && !otherNodes
                 && !(holders(both).isEmpty() && holders(alone).isEmpty())) {
             findings.check(
                     Check.EACH_PART_HAS_ITS_RESERVATION,
-                    holders(both).equals(holders(alone)),
+                    holders(both).equals(holders(alone)) || isMatterOfTiming(),
                     () -> describe("nodes are reserved for " + holders(both) + " against " + holders(alone), both));
         }
+    }
+
+    private static void play(Scenario.Event event, Driver driver, boolean happens) {
+        if (happens) {
+            event.action().accept(driver);
+        }
+        driver.pause();
+    }
+
+    /** Repeats both runs with passes at the same times, and returns whether they then agree. */
+    private boolean isMatterOfTiming() {
+        List<Object> results = new ArrayList<>();
+        for (boolean both : List.of(true, false)) {
+            Driver driver = scenario.begin(Observer.NONE);
+            driver.passEverySecond();
+            played.forEach(event -> play(event, driver, both || event.part() != 1));
+            results.add(List.of(outcome(driver), holders(driver)));
+        }
+        return findings.excuses(Corner.PARTS_SHARE_PASSES, results.get(0).equals(results.get(1)));
     }
 
     private boolean partsShareRack() {

@@ -103,7 +103,7 @@ record LimitsRule(Verdicts verdicts, Model model, Step step, Taker taker) {
                     && ResourceKinds.SERVICE.in(model.state).isEmpty()
                     && Waiter.aheadOf(model, first).isEmpty()
                     && waiter.hasWaitedLong()
-                    && waiter.lacksQuota()
+                    && waiter.wasFirstAndLackedQuota()
                     && waiter.couldEverStart()) {
                 Amounts used = model.usage(limits.get(0).counts(), Set.of());
                 report(

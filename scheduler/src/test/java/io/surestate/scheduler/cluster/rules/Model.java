@@ -111,6 +111,13 @@ final class Model {
         return coverage;
     }
 
+    /** Returns the deepest level at which a job may reclaim. For a running gang, that is the level of its minimum size. */
+    int reclaimingLevel(Gang gang) {
+        return Math.min(
+                policy.deepestLevel(gang),
+                gang.running() ? coverage().level(gang, Coverage.minimum(gang)) : Integer.MAX_VALUE);
+    }
+
     /** Returns the run time that the queue predicts, which is an input to the rules of backfill. */
     long predicted(Gang gang) {
         return driver.queue().predict(gang.job()).orElse(gang.limit());

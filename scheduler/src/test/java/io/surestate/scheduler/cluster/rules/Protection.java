@@ -16,6 +16,7 @@ final class Protection {
     private final Model model;
     private final Gang taker;
     private final boolean reclaimsOnly;
+    private final int deepest;
     /** Holds the levels that a gang's first, second and further victims of a kind and group need. */
     private final Map<String, int[]> needed = new HashMap<>();
 
@@ -23,6 +24,7 @@ final class Protection {
     Protection(Model model, Gang taker, boolean reclaimsOnly) {
         this.model = model;
         this.taker = taker;
+        this.deepest = model.reclaimingLevel(taker);
         this.reclaimsOnly = reclaimsOnly;
     }
 
@@ -31,7 +33,10 @@ final class Protection {
         int level = 0;
         Map<String, Integer> taken = new HashMap<>();
         for (Victim victim : victims) {
-            String key = victim.gang().uid() + victim.kind() + victim.group().getName();
+            String key = victim.gang().uid()
+                    + victim.kind()
+                    + victim.group().getName()
+                    + models(victim.held(), victim.kind());
             int[] levels = needed.computeIfAbsent(key, first -> levels(victim));
             int count = taken.merge(key, 1, Integer::sum);
             if (count > levels.length || (victim.kind() == Victim.Kind.PART && !leavesMinimum(victim, victims))) {
@@ -39,7 +44,7 @@ final class Protection {
             }
             level = Math.max(level, staysFull(victim, levels[count - 1], victims) ? 0 : levels[count - 1]);
         }
-        return level <= model.policy.deepestLevel(taker) && keepsMinReady(model, victims) ? level : NEVER;
+        return level <= deepest && keepsMinReady(model, victims) ? level : NEVER;
     }
 
     /** Returns whether this is a job of the taker's tenant, and the guarantee that covers it is full even without the victims. */
@@ -74,9 +79,25 @@ final class Protection {
         // A gang that may be stopped may also lose any of its parts.
         int whole = isTooYoung(model, gang) ? NEVER : model.coverage().level(gang, Coverage.minimum(gang));
         return parts.stream()
-                .mapToInt(part -> level(gang, Math.min(whole, model.coverage().level(gang, part))))
+                .mapToInt(part -> level(
+                        gang,
+                        models(part, victim.kind()).equals(models(victim.held(), victim.kind()))
+                                ? Math.min(whole, model.coverage().level(gang, part))
+                                : whole))
                 .sorted()
                 .toArray();
+    }
+
+    /** A part can leave only in place of one that has the same device models. */
+    private static List<String> models(List<Held> part, Victim.Kind kind) {
+        return part.stream()
+                .filter(held -> kind == Victim.Kind.PART
+                        && !held.slot().isSpare()
+                        && held.amounts().gpus() > 0)
+                .map(held -> held.host().model())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     static boolean isTooYoung(Model model, Gang gang) {

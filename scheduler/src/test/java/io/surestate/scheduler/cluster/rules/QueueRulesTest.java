@@ -17,6 +17,24 @@ class QueueRulesTest {
     @Test
     void theRulesHoldOnRandomClusters() {
         long[] seeds = seeds();
+        Findings findings = checkAll(seeds);
+        if (seeds.length >= SEEDS_DEFAULT) {
+            assertThat(findings.unexercised())
+                    .as("checks that had nothing to judge")
+                    .isEmpty();
+        }
+    }
+
+    /** A change of the generators makes these ordinary clusters, so a fault also needs a test of its own. */
+    @Test
+    void theRulesHoldOnClustersWithRareSituations() {
+        checkAll(
+                5057, 5131, 5667, 5967, 6236, 7106, 7564, 7792, 8567, 9158, 9196, 9697, 10463, 11387, 12720, 12941,
+                13263, 14244, 15721, 15815, 15930, 16272, 22405, 23304, 26000, 28443, 29389, 29533, 31939, 32315, 34898,
+                40045, 43283);
+    }
+
+    private static Findings checkAll(long... seeds) {
         Findings findings = new Findings();
         for (long seed : seeds) {
             findings.begin(seed);
@@ -25,11 +43,7 @@ class QueueRulesTest {
         String report = findings.examples() + "\n\n" + findings.summary();
         System.out.println(report);
         assertThat(findings.violated()).withFailMessage(() -> report).isEmpty();
-        if (seeds.length >= SEEDS_DEFAULT) {
-            assertThat(findings.unexercised())
-                    .as("checks that had nothing to judge")
-                    .isEmpty();
-        }
+        return findings;
     }
 
     private static long[] seeds() {

@@ -36,21 +36,39 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
         }
         int count = dice.between(2, 6);
         int rivals = dice.between(0, 4);
-        Branch array = branch(base.copy());
-        Branch singles = branch(base.copy());
-        submitCopies(array, rival, rivals);
-        submitCopies(singles, rival, rivals);
-        Job.Builder elements = work.toBuilder().setName("work");
+        Job named = work.toBuilder().setName("work").build();
+        Job.Builder elements = named.toBuilder();
         elements.getSpecBuilder().getArrayBuilder().setIndices("0-" + (count - 1));
-        new JobActions(array.driver).submit(elements.build());
-        submitCopies(singles, work.toBuilder().setName("work").build(), count);
-        if (compareArray(array, singles)) {
-            for (Branch branch : List.of(array, singles)) {
-                branch.driver.history.note("cancel the jobs that ran before");
-                cancel(branch.driver.cluster, job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING);
-            }
-            compareArray(array, singles);
+        Function<Branch, Map<String, Object>> asSingles =
+                branch -> compete(branch, rival, rivals, () -> submitCopies(branch, named, count));
+
+        Branch array = branch(base.copy());
+        Map<String, Object> ofArray =
+                compete(array, rival, rivals, () -> new JobActions(array.driver).submit(elements.build()));
+        Branch singles = branch(base.copy());
+        Map<String, Object> ofSingles = asSingles.apply(singles);
+        if (!ofArray.equals(ofSingles)) {
+            singles = branch(base.copy());
+            singles.driver
+                    .queue()
+                    .endPlansAfter(job ->
+                            array.narrator.wasFollowedByElements(job.getName().replace("work-", "work_")));
+            ofSingles = asSingles.apply(singles);
+            findings.excuses(Corner.ELEMENTS_START_IN_SEVERAL_PASSES, ofArray.equals(ofSingles));
         }
+        compare(Check.ARRAY_IS_LIKE_SINGLE_JOBS, array, singles, Standing.differences(ofArray, ofSingles));
+    }
+
+    /** Returns the outcome before and after the earlier jobs have ended. */
+    private Map<String, Object> compete(Branch branch, Job rival, int rivals, Runnable submission) {
+        submitCopies(branch, rival, rivals);
+        submission.run();
+        Map<String, Object> outcome = new TreeMap<>();
+        outcome(branch).forEach((name, value) -> outcome.put("at first " + name, value));
+        branch.driver.history.note("cancel the jobs that ran before");
+        cancel(branch.driver.cluster, job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING);
+        outcome.putAll(outcome(branch));
+        return outcome;
     }
 
     private static void submitCopies(Branch branch, Job job, int count) {
@@ -72,19 +90,16 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
                 .forEach(job -> JobActions.cancel(cluster, job));
     }
 
-    private boolean compareArray(Branch array, Branch singles) {
-        array.driver.pause();
-        singles.driver.pause();
-        return compare(Check.ARRAY_IS_LIKE_SINGLE_JOBS, array, singles, branch -> {
-            Map<String, Object> outcome = new TreeMap<>(
-                    Standing.of(branch.driver, job -> !job.getName().startsWith("work")));
-            outcome.put(
-                    "running work",
-                    Standing.of(branch.driver, job -> job.getName().startsWith("work")).values().stream()
-                            .filter(standing -> standing.tasks() > 0)
-                            .count());
-            return outcome;
-        });
+    private static Map<String, Object> outcome(Branch branch) {
+        branch.driver.pause();
+        Map<String, Object> outcome =
+                new TreeMap<>(Standing.of(branch.driver, job -> !job.getName().startsWith("work")));
+        outcome.put(
+                "running work",
+                Standing.of(branch.driver, job -> job.getName().startsWith("work")).values().stream()
+                        .filter(standing -> standing.tasks() > 0)
+                        .count());
+        return outcome;
     }
 
     void checkOrderOfGroups() {
@@ -146,7 +161,7 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
         Branch second = branch(other);
         new JobActions(first.driver).submit(ofOne);
         new JobActions(second.driver).submit(ofOther);
-        boolean corner = check == Check.ORDER_OF_GROUPS_IS_IRRELEVANT && hasDeadEnd(Model.of(first.driver), ofOne);
+
         first.driver.pause();
         second.driver.pause();
         Function<Branch, Map<String, ?>> outcome = branch -> Map.of(
@@ -155,26 +170,24 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
                         .victimsOf(ofOne)
                         .map(victims -> "starts with " + victims)
                         .orElse("waits"));
-        if (outcome.apply(first).equals(outcome.apply(second))
-                || !findings.excuses(Corner.GROUPS_NEED_EXACT_COMBINATION, corner)) {
-            compare(check, first, second, outcome);
+        String differences = Standing.differences(outcome.apply(first), outcome.apply(second));
+        boolean bothStart = first.narrator.victimsOf(ofOne).isPresent()
+                && second.narrator.victimsOf(ofOne).isPresent();
+        long elastic = ofOne.getSpec().getGroupsList().stream()
+                .filter(group -> Slot.minimum(group) < group.getCount())
+                .count();
+        if (differences.isEmpty()
+                || !findings.excuses(Corner.FIRST_ELASTIC_GROUP_GETS_MOST, bothStart && elastic > 1)) {
+            compare(check, first, second, differences);
         }
     }
 
-    private static boolean hasDeadEnd(Model model, Job job) {
-        return model.gangs.stream()
-                .filter(gang -> gang.name().equals(job.getName()))
-                .anyMatch(gang -> Trial.entitled(model, Taker.start(gang)).hasDeadEnd(List.of(), 0));
-    }
-
-    private boolean compare(Check check, Branch first, Branch second, Function<Branch, Map<String, ?>> outcome) {
-        String differences = Standing.differences(outcome.apply(first), outcome.apply(second));
+    private void compare(Check check, Branch first, Branch second, String differences) {
         findings.check(
                 check,
                 differences.isEmpty(),
                 () -> differences + "\n" + Descriptions.of(Model.of(base))
                         + Descriptions.run("first run, under a new leader", first.driver)
                         + Descriptions.run("second run", second.driver));
-        return differences.isEmpty();
     }
 }

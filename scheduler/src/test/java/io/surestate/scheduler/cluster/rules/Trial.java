@@ -34,7 +34,7 @@ final class Trial {
     static Trial entitled(Model model, Taker taker) {
         Entitlement entitlement = new Entitlement(model, taker);
         int[] nodes = IntStream.rangeClosed(0, model.policy.deepestLevel(taker.gang()))
-                .map(entitlement::nodes)
+                .map(level -> entitlement.nodes(Math.min(level, model.reclaimingLevel(taker.gang()))))
                 .toArray();
         return new Trial(model, taker, level -> nodes[level], entitlement.reservedQuota, entitlement.racksMax);
     }
@@ -44,8 +44,12 @@ final class Trial {
         return new Trial(model, taker, level -> nodes, List.of(), ExhaustiveFit.ANY_RACKS);
     }
 
-    /** Returns this trial with further nodes from some level on. */
-    Trial alsoOn(int nodes, int fromLevel) {
+    /** Returns this trial with further nodes, from the first level of a range that entitles the taker to them, or else from its first. */
+    Trial alsoOn(int nodes, int least, int most) {
+        int fromLevel = IntStream.rangeClosed(least, Math.min(most, model.policy.deepestLevel(taker.gang())))
+                .filter(level -> (nodes & ~nodesAtLevel.applyAsInt(level)) == 0)
+                .findFirst()
+                .orElse(least);
         return new Trial(
                 model,
                 taker,
@@ -64,11 +68,12 @@ final class Trial {
     }
 
     /** Returns whether the taker could exceed a maximum of one model, and fits only with devices of both. */
-    boolean needsMixOfModels() {
-        QuotaRoom room = new QuotaRoom(model, taker.gang(), Set.of(), reservedQuota);
+    boolean needsMixOfModels(List<Victim> victims) {
+        Set<String> gone = gone(victims);
+        QuotaRoom room = new QuotaRoom(model, taker.gang(), gone, reservedQuota);
         return !room.allows(taker.amounts().atMost())
                 && fit.find(
-                                any -> false,
+                                gone::contains,
                                 nodesAtLevel.applyAsInt(0),
                                 racksMax,
                                 taken -> room.allows(taken) && (taken.onA() == 0 || taken.onB() == 0))
@@ -118,9 +123,14 @@ final class Trial {
                 .isPresent();
     }
 
-    private Optional<List<Host>> find(ExhaustiveFit search, List<Victim> victims, int level) {
+    private Set<String> gone(List<Victim> victims) {
         Set<String> gone = Victim.ids(victims);
         taker.givenUp().forEach(held -> gone.add(held.id()));
+        return gone;
+    }
+
+    private Optional<List<Host>> find(ExhaustiveFit search, List<Victim> victims, int level) {
+        Set<String> gone = gone(victims);
         QuotaRoom room = new QuotaRoom(model, taker.gang(), gone, reservedQuota);
         Optional<List<Host>> found = Optional.empty();
         for (int at = level; at <= model.policy.deepestLevel(taker.gang()) && found.isEmpty(); at++) {

@@ -39,6 +39,14 @@ final class VictimSets {
         return level != Protection.NEVER && trial.find(victims, level).isPresent();
     }
 
+    int level(List<Victim> victims) {
+        return protection.level(victims);
+    }
+
+    boolean needMixOfModels(List<Victim> victims) {
+        return trial.needsMixOfModels(victims);
+    }
+
     /** Adds to these victims all that may be taken with them at the same level. */
     List<Victim> withAllPermitted(List<Victim> victims) {
         List<Victim> all = victims;
@@ -101,7 +109,9 @@ final class VictimSets {
                             .filter(one ->
                                     !one.gang().uid().equals(victim.gang().uid()))
                             .toList();
-                    return lower.isEmpty() ? Stream.empty() : completed(others, lower).stream();
+                    return lower.isEmpty()
+                            ? Stream.empty()
+                            : completed(others, lower).or(() -> completed(List.of(), joined(lower, others))).stream();
                 })
                 .findFirst();
     }

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.Job;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A job in the queue, as one that may keep others off nodes or quota. */
 record Waiter(Model model, Gang gang) {
@@ -41,6 +42,21 @@ record Waiter(Model model, Gang gang) {
     boolean lacksQuota() {
         return !new QuotaRoom(model, gang, Set.of(), List.of())
                 .allows(Taker.start(gang).amounts());
+    }
+
+    /** Returns whether that was so before the starts of this instant, none of which was ahead of it. A pass looks at each job once. */
+    boolean wasFirstAndLackedQuota() {
+        List<Gang> started = model.gangs.stream()
+                .filter(other -> !other.held().isEmpty()
+                        && (!other.running() || other.status().getAllocatedMillis() == model.now))
+                .toList();
+        Set<String> taken = started.stream()
+                .flatMap(other -> other.held().stream())
+                .map(Held::id)
+                .collect(Collectors.toSet());
+        return started.stream().allMatch(other -> model.policy.priority(other) < model.policy.priority(gang))
+                && !new QuotaRoom(model, gang, taken, List.of())
+                        .allows(Taker.start(gang).amounts());
     }
 
     /** Returns whether it lacks quota in some placement, beside what is kept for these jobs. */
