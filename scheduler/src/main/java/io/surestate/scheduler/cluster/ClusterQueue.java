@@ -165,7 +165,7 @@ public final class ClusterQueue {
                 Phase.atRest("broken slice", brokenSlices::forQueuedJob),
                 Phase.atRest("preemption", preemptions::preempt).onlyIf(preemptions::isDue),
                 Phase.atRest("growth", growth::grow),
-                Phase.atRest("preemption", preemptions::reclaimForGrowth).onlyIf(preemptions::isDueForGrowth));
+                Phase.atRest("preemption", preemptions::reclaimForGrowth).onlyIf(any -> preemptions.isGrowthNext()));
     }
 
     /**

@@ -26,35 +26,17 @@ final class Preemptions {
     private final Preemptor preemptor;
     private final Growth growth;
     private final PlanBackoff backoff;
-    private final Turns forStarts = new Turns();
-    private final Turns forGrowth = new Turns();
 
     /** Holds the priority of each running job. */
     private final Map<String, Integer> priorities = new LinkedHashMap<>();
 
     private Object kept = List.of();
 
-    /** Knows when one of the phases has its next turn. */
-    private final class Turns {
-        boolean wanted;
-        long nextAt;
+    private boolean wanted;
+    private long nextAt;
 
-        long dueMillis() {
-            return wanted ? nextAt : Long.MAX_VALUE;
-        }
-
-        void want(long now) {
-            nextAt = wanted ? nextAt : Math.max(nextAt, now);
-            wanted = true;
-        }
-
-        List<GangPlacement> taken(Preemptor.Turn turn, long now) {
-            growth.delays().preempting(tracker.state(), turn.gangs(), now);
-            wanted = !turn.gangs().isEmpty() || turn.unfinished();
-            nextAt = now + (turn.gangs().isEmpty() ? INTERVAL_MILLIS : 0);
-            return turn.gangs();
-        }
-    }
+    /** Growth has its turn right after one in which no start could preempt, so that it never passes a start. */
+    private boolean growthIsNext;
 
     Preemptions(UsageTracker tracker, PendingJobs pending, Growth growth, PlanBackoff backoff) {
         this.tracker = tracker;
@@ -81,22 +63,31 @@ final class Preemptions {
 
     /** Notes a change after which a preemption may be possible. */
     void reconsider(long now) {
-        boolean hasTenants = !tracker.tree().created().isEmpty();
-        if (hasTenants
+        growthIsNext = false;
+        if (!tracker.tree().created().isEmpty()
                 || tracker.rules().hasPreemption()
                 || !tracker.state().policy().reservations().isEmpty()) {
-            forStarts.want(now);
+            nextAt = wanted ? nextAt : Math.max(nextAt, now);
+            wanted = true;
         }
-        if (hasTenants && !tracker.state().growing().isEmpty()) {
-            forGrowth.want(now);
-        }
+    }
+
+    private long turnMillis() {
+        return wanted ? nextAt : Long.MAX_VALUE;
+    }
+
+    private List<GangPlacement> taken(Preemptor.Turn turn, long now) {
+        growth.delays().preempting(tracker.state(), turn.gangs(), now);
+        wanted |= !turn.gangs().isEmpty() || turn.unfinished();
+        nextAt = now + (turn.gangs().isEmpty() ? INTERVAL_MILLIS : 0);
+        return turn.gangs();
     }
 
     /** Returns when the next turn is, or {@link Long#MAX_VALUE} if none is wanted. */
     long dueMillis() {
         long until = preemptor.protectedUntil();
         return Math.min(
-                Math.min(forStarts.dueMillis(), forGrowth.dueMillis()),
+                turnMillis(),
                 until == Long.MAX_VALUE ? until : until - tracker.state().meta().getWallOffsetMillis());
     }
 
@@ -107,36 +98,39 @@ final class Preemptions {
             kept = now;
             reconsider(input.clusterMillis());
         }
-        return forStarts.dueMillis() <= input.clusterMillis();
+        return turnMillis() <= input.clusterMillis();
     }
 
     /** Returns whether starts have kept preemption from its turn for a whole interval. */
     boolean isOverdue(Phase.Input input) {
-        return input.followsStart() && forStarts.dueMillis() <= input.clusterMillis() - INTERVAL_MILLIS;
+        return input.followsStart() && turnMillis() <= input.clusterMillis() - INTERVAL_MILLIS;
     }
 
     /** Takes a turn before the pass. Another one follows, since only the pass shows which new jobs are blocked. */
     List<GangPlacement> preemptEarly(Phase.Input input) {
         List<GangPlacement> gangs = preempt(input);
-        forStarts.wanted = true;
+        wanted = true;
+        growthIsNext = false;
         return gangs;
     }
 
     List<GangPlacement> preempt(Phase.Input input) {
         List<GangPlacement> cleared = preemptor.clearReservedNodes(input.calendar());
-        return forStarts.taken(
-                cleared.isEmpty()
-                        ? preemptor.forStarts(input.open(), lacking(input, JobEntry::wantsReplacements))
-                        : new Preemptor.Turn(cleared, true),
-                input.clusterMillis());
+        Preemptor.Turn turn = cleared.isEmpty()
+                ? preemptor.forStarts(input.open(), lacking(input, JobEntry::wantsReplacements))
+                : new Preemptor.Turn(cleared, true);
+        wanted = false;
+        growthIsNext = turn.gangs().isEmpty();
+        return taken(turn, input.clusterMillis());
     }
 
-    boolean isDueForGrowth(Phase.Input input) {
-        return forGrowth.dueMillis() <= input.clusterMillis();
+    boolean isGrowthNext() {
+        return growthIsNext;
     }
 
     List<GangPlacement> reclaimForGrowth(Phase.Input input) {
-        return forGrowth.taken(
+        growthIsNext = false;
+        return taken(
                 preemptor.forGrowth(
                         () -> growth.openNodes(input),
                         lacking(
@@ -160,8 +154,7 @@ final class Preemptions {
 
     /** Waits an interval, because the ledger has refused a plan. */
     void backOff(long now) {
-        forStarts.nextAt = now + INTERVAL_MILLIS;
-        forGrowth.nextAt = now + INTERVAL_MILLIS;
+        nextAt = now + INTERVAL_MILLIS;
     }
 
     void forget(String uid) {

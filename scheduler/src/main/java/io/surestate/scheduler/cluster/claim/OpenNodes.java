@@ -182,7 +182,8 @@ public record OpenNodes(
                         state.job(job.getUid()).stream()
                                 .flatMap(entry -> entry.tasks().stream())
                                 .map(Task::getNode),
-                        state.nominatedFor(job.getUid()).stream().map(Allocation::getNode))
+                        Stream.concat(state.nominatedFor(job.getUid()).stream(), state.sparesOf(job.getUid()).stream())
+                                .map(Allocation::getNode))
                 .toList();
         return calendar.closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job)).stream()
                 .filter(window ->

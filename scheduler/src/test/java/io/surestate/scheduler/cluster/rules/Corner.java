@@ -30,6 +30,6 @@ enum Corner {
     /** A slice that has lost tasks has the first claim on its gang's quota, so no further slice joins on that. */
     BROKEN_SLICE_KEEPS_QUOTA,
 
-    /** Packing learns from all jobs and looks at whole racks, so another part can change which of its own nodes a job gets. */
-    PACKING_LEARNS_FROM_ALL_PARTS
+    /** Packing looks at whole racks, so another part there can change which of its own nodes a job gets. */
+    PARTS_SHARE_RACK
 }

@@ -38,10 +38,7 @@ final class IndependenceRule {
                 .forEach((job, nodes) -> otherNodes |=
                         nodes.size() == own.getOrDefault(job, nodes).size()
                                 && !nodes.equals(own.getOrDefault(job, nodes)));
-        if (diverged
-                && findings.excuses(
-                        Corner.PACKING_LEARNS_FROM_ALL_PARTS,
-                        otherNodes && (scenario.mode().learns() || partsShareRack()))) {
+        if (diverged && findings.excuses(Corner.PARTS_SHARE_RACK, otherNodes && partsShareRack())) {
             return;
         }
         findings.check(
