@@ -40,7 +40,8 @@ final class DrainProgress {
                     .println(node
                             + (left == 0
                                     ? " is drained: nothing is left on it"
-                                    : " is draining; " + left + " allocations are left: " + waits(reply)));
+                                    : " is draining; " + left + (left == 1 ? " allocation is" : " allocations are")
+                                            + " left: " + waits(reply)));
         }
     }
 

@@ -148,7 +148,7 @@ public final class ClusterQueue {
         this.replacements = new Replacements(tracker, scheduler, backoff);
         this.starts = new Starts(parts, options.learns());
         this.growth = new Growth(parts, backoff, brokenSlices);
-        this.preemptions = new Preemptions(tracker, pending, growth, backoff);
+        this.preemptions = new Preemptions(parts, growth, backoff);
         this.phases = new PhaseSequence(parts, phases(new Successors(tracker, pending), brokenSlices));
     }
 

@@ -4,7 +4,6 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.scheduler.cluster.job.JobFacts;
-import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.preemption.BlockedPreemptions;
 import io.surestate.scheduler.cluster.preemption.Preemptor;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -38,9 +37,9 @@ final class Preemptions {
     /** Growth has its turn right after one in which no start could preempt, so that it never passes a start. */
     private boolean growthIsNext;
 
-    Preemptions(UsageTracker tracker, PendingJobs pending, Growth growth, PlanBackoff backoff) {
-        this.tracker = tracker;
-        this.preemptor = new Preemptor(tracker, pending);
+    Preemptions(PassParts parts, Growth growth, PlanBackoff backoff) {
+        this.tracker = parts.tracker();
+        this.preemptor = new Preemptor(tracker, parts.pending(), parts.heads().reclaims());
         this.growth = growth;
         this.backoff = backoff;
     }

@@ -120,6 +120,24 @@ class RareSituationsTest extends RackFixture {
     }
 
     @Test
+    void laterBorrowersDoNotProlongTheWaitForAMinimumRunTime() {
+        cluster.nodes(3, "a", 4).tenant("t", tenant -> tenant.setGuaranteed(devices("gpu", 12)));
+        Envelope.Builder settings = Envelope.newBuilder();
+        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(15 * MINUTE);
+        cluster.cluster.apply(settings);
+        cluster.run(job("guest", "base", 1, 4, 5 * HOUR));
+        cluster.run(gang(3));
+        cluster.pass(1_000);
+        for (int number = 0; number < 10; number++) {
+            cluster.submit(job("guest", "later" + number, 1, 4, 8 * MINUTE));
+            cluster.pass(4 * MINUTE);
+        }
+        cluster.pass(2 * HOUR);
+        assertThat(cluster.startOf("later0")).isEqualTo(1_000);
+        assertThat(cluster.startOf("gang")).isBetween(15 * MINUTE, 15 * MINUTE + 1_000);
+    }
+
+    @Test
     void aGangThatFitsNoHardwareKeepsNoTurn() {
         racks("0");
         cluster.run(job("t", "long", 1, 4, 10 * HOUR));

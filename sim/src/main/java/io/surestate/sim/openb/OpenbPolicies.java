@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * The policies of the experiment by name: the scheduler's own, except that {@code fgd} is given the whole trace
- * beforehand, as it was where its figures come from. {@code fgd-learned} is the same policy learning from arrivals, as
- * all others do. Immutable.
+ * beforehand, as it was where its figures come from. {@code fgd-learned} is the same policy learning from arrivals.
+ * Immutable.
  */
 public final class OpenbPolicies {
     private static final String REPORTED = "fgd";

@@ -4,6 +4,7 @@ import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
+import io.surestate.scheduler.policy.FragmentationPolicy;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import java.util.HashMap;
@@ -35,11 +36,16 @@ final class PolicyPlacer implements PodPlacer {
     public boolean place(OpenbPod pod, LongConsumer decided) {
         Shape shape = shapes.computeIfAbsent(pod, OpenbPod::shape);
         long begun = nanos.getAsLong();
-        Optional<ScoredPlacement> placement = placer.best(shape);
-        placement.ifPresent(found -> {
-            capacity.take(found.node(), found.fit());
+        // FGD models all demand, whereas the servers' policy learns only from what starts.
+        boolean fromArrivals = policy instanceof FragmentationPolicy;
+        if (fromArrivals) {
             policy.observe(shape);
-        });
+        }
+        Optional<ScoredPlacement> placement = placer.best(shape);
+        placement.ifPresent(found -> capacity.take(found.node(), found.fit()));
+        if (!fromArrivals && placement.isPresent()) {
+            policy.observe(shape);
+        }
         decided.accept(nanos.getAsLong() - begun);
         placement.ifPresent(found -> books.ifPresent(all -> all.placed(pod, capacity.node(found.node()), found.fit())));
         return placement.isPresent();

@@ -15,8 +15,14 @@ import java.util.TreeSet;
  *
  * @param start the timestamp by which running jobs free them; if it is unknown, nothing is backfilled on them
  * @param tentative whether the start relies on predicted run times instead of time limits
+ * @param reclaims whether the start is when the job may preempt the borrowers there, after their minimum run time
  */
-public record BackfillReservation(Job job, Reserved reserved, OptionalLong start, boolean tentative) {
+public record BackfillReservation(Job job, Reserved reserved, OptionalLong start, boolean tentative, boolean reclaims) {
+    /** Creates one that waits for jobs to end. */
+    public BackfillReservation(Job job, Reserved reserved, OptionalLong start, boolean tentative) {
+        this(job, reserved, start, tentative, false);
+    }
+
     /** Returns the filter that keeps another job off the reservation. */
     public BackfillFilter filterFor(Job other) {
         return new BackfillFilter(JobFacts.nameFor(other, job), reserved.nodes(), reserved.consumables());

@@ -59,6 +59,7 @@ public final class HeadReservations {
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
     private final RunningEnds running;
+    private final DeferredReclaims reclaims;
     /** Holds the last reservation of each part. */
     private final List<Held> held = new ArrayList<>();
 
@@ -74,6 +75,11 @@ public final class HeadReservations {
         this.tracker = tracker;
         this.planner = planner;
         this.running = running;
+        this.reclaims = new DeferredReclaims(tracker);
+    }
+
+    public DeferredReclaims reclaims() {
+        return reclaims;
     }
 
     public void beginPass() {
@@ -89,6 +95,7 @@ public final class HeadReservations {
     /** Continues with these reservations, whose starts are computed again. */
     public void adopt(BackfillReservations reservations) {
         held.clear();
+        reservations.all().stream().filter(BackfillReservation::reclaims).forEach(reclaims::adopt);
         for (BackfillReservation one : reservations.all()) {
             BitSet nodes = tracker.eligibleNodes()
                     .of(tracker.state()
@@ -118,7 +125,7 @@ public final class HeadReservations {
             return own.map(Held::reservation);
         }
         timedValidUntil = Long.MAX_VALUE;
-        Optional<BackfillReservation> timed = timed(job, started, now, tentative);
+        Optional<BackfillReservation> timed = orEarlierReclaim(timed(job, started, now, tentative), job, now);
         Optional<BackfillReservation> draining =
                 own.flatMap(Held::draining).filter(reservation -> planner.probeReservedNodes(reservation, job, now));
         // An overdue job keeps its draining nodes: they may be free before the start that time limits guarantee
@@ -137,6 +144,15 @@ public final class HeadReservations {
                     found.get(), nodes, openEnded, tracker.releaseCount(), tentative, timedValidUntil, wakeAt));
         }
         return found;
+    }
+
+    private Optional<BackfillReservation> orEarlierReclaim(
+            Optional<BackfillReservation> timed, PendingJobs.Entry job, long now) {
+        long start = timed.map(one -> one.start().orElseThrow()).orElse(Long.MAX_VALUE);
+        Optional<BackfillReservation> reclaim =
+                reclaims.of(job, now).filter(one -> one.start().orElseThrow() < start);
+        reclaim.ifPresent(one -> timedValidUntil = Math.min(timedValidUntil, DeferredReclaims.expiry(one)));
+        return reclaim.or(() -> timed);
     }
 
     /** Decides whether later jobs must leave the quota that this one lacks. If not, it records when to try again. */
@@ -176,7 +192,10 @@ public final class HeadReservations {
 
     private Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
+        boolean noneStops =
+                tracker.state().counts().allocations() == tracker.counted().size();
         boolean noEnds = running.size() == 0
+                && noneStops
                 && tracker.state().policy().reservations().isEmpty()
                 && tracker.preallocated().isEmpty()
                 && started.stream().noneMatch(gang -> gang.job().hasLimit());

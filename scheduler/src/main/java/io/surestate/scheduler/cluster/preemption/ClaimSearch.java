@@ -4,6 +4,8 @@ import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.GrowthParts;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
@@ -15,6 +17,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +79,32 @@ final class ClaimSearch {
             }
         }
         return byClass || byPriority ? byAnyRight(plan, Extent.ALL) : Optional.empty();
+    }
+
+    /** Returns the nodes that a queued job without victims could reclaim, if minimum run times are all that is in its way. */
+    Optional<BackfillReservation> deferred(PreemptionPlan plan) {
+        long now = open.calendar().now();
+        if (claimant.kind() != Claimant.Kind.START || plan.protectedUntil(any -> true) <= now) {
+            return Optional.empty();
+        }
+        for (int level : levelsWithRoom) {
+            PreemptionRights later =
+                    new PreemptionRights(tracker, claimant.job(), level, Extent.BORROWERS, Long.MAX_VALUE);
+            Set<String> nodes = trials(
+                            plan, later, claimant.asking(claimant.gang().smallest(), 0))
+                    .fitsWithoutAll(plan.candidates(later))
+                    .stream()
+                    .flatMap(gang -> gang.getPlacementsList().stream())
+                    .map(Placement::getNode)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            long until = plan.protectedUntil(
+                    gang -> later.candidates(gang).anyMatch(one -> VictimTrials.isOn(one, nodes::contains)));
+            if (until > now) {
+                return Optional.of(new BackfillReservation(
+                        claimant.job(), new Reserved(nodes, Set.of()), OptionalLong.of(until), false, true));
+            }
+        }
+        return Optional.empty();
     }
 
     /** What a gang adds is no safer than its minimum size. If it reclaimed at a deeper level, two gangs could take from each other for ever. */

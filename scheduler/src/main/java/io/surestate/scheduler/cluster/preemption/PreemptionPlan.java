@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Collects the preemptions of one plan, and shows each further claimant the cluster that the earlier ones leave. Single use. */
 final class PreemptionPlan {
@@ -79,6 +80,19 @@ final class PreemptionPlan {
                 .filter(gang -> gang.job.getUid().equals(job.getUid()))
                 .mapToInt(gang -> gang.level)
                 .findFirst()
+                .orElse(0);
+    }
+
+    /** Returns the timestamp at which all of these running gangs have had their minimum run time, or reached their time limit. */
+    long protectedUntil(Predicate<RunningGang> some) {
+        long offset = tracker.state().meta().getWallOffsetMillis();
+        return running.stream()
+                .filter(some)
+                .mapToLong(gang -> {
+                    long expires = gang.job.getStatus().getExpiresMillis();
+                    return expires == 0 ? gang.protectedUntil : Math.min(gang.protectedUntil, expires + offset);
+                })
+                .max()
                 .orElse(0);
     }
 

@@ -56,7 +56,8 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
                 JobClasses.of(job.getSpec()),
                 extent == Extent.ALL ? tracker.rules().priority(job) : 0,
                 level,
-                extent);
+                extent,
+                now);
     }
 
     /** Returns the highest level of the gang's parts that the job may take. */

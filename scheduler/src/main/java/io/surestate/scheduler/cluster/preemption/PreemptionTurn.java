@@ -4,6 +4,7 @@ import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.scheduler.cluster.backfill.DeferredReclaims;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFailure;
@@ -39,6 +40,7 @@ final class PreemptionTurn implements QueueVisitor {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final FailedClaims failed;
+    private final DeferredReclaims deferred;
     private final Supplier<PreemptionPlan> planning;
     private final BiConsumer<String, Map<String, Integer>> blocked;
     private final FairShare shares;
@@ -57,12 +59,14 @@ final class PreemptionTurn implements QueueVisitor {
             OpenNodes open,
             PendingJobs pending,
             FailedClaims failed,
+            DeferredReclaims deferred,
             Supplier<PreemptionPlan> planning,
             BiConsumer<String, Map<String, Integer>> blocked) {
         this.tracker = open.tracker();
         this.open = open;
         this.pending = pending;
         this.failed = failed;
+        this.deferred = deferred;
         this.planning = planning;
         this.blocked = blocked;
         this.shares = tracker.fairShare(open.calendar().now());
@@ -175,6 +179,7 @@ final class PreemptionTurn implements QueueVisitor {
         }
         full = found.isPresent() && !begun.gangs().isEmpty();
         if (!full) {
+            deferred.found(job.getUid(), search.deferred(begun));
             failed.failed(
                     key,
                     priority,

@@ -7,6 +7,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.backfill.DeferredReclaims;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
@@ -29,6 +30,7 @@ public final class Preemptor {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final RunningGangs running;
+    private final DeferredReclaims deferred;
     private final FailedClaims failedStarts;
     private final FailedClaims failedGrowth;
     private final DefaultScheduler withAll = DefaultScheduler.probing();
@@ -44,7 +46,8 @@ public final class Preemptor {
      */
     public record Turn(List<GangPlacement> gangs, boolean unfinished) {}
 
-    public Preemptor(UsageTracker tracker, PendingJobs pending) {
+    public Preemptor(UsageTracker tracker, PendingJobs pending, DeferredReclaims deferred) {
+        this.deferred = deferred;
         this.tracker = tracker;
         this.pending = pending;
         this.running = new RunningGangs(tracker);
@@ -59,6 +62,7 @@ public final class Preemptor {
     /** Forgets that the job's preemption is blocked. */
     public void forget(String uid) {
         blocked = blocked.without(uid);
+        deferred.found(uid, Optional.empty());
     }
 
     /** Returns the timestamp at which the next minimum run time ends that may be in a claimant's way, or {@link Long#MAX_VALUE}. */
@@ -146,6 +150,7 @@ public final class Preemptor {
                 open,
                 pending,
                 failed,
+                deferred,
                 () -> plan(open.calendar().now()),
                 (uid, shortfalls) -> blocked = blocked.with(uid, shortfalls));
     }

@@ -67,6 +67,16 @@ final class Trial {
         return find(fit, victims, level);
     }
 
+    /** Returns the first level from this one whose nodes hold the taker, or this one if there is none. */
+    int lowestLevel(List<Victim> victims, int least) {
+        return IntStream.rangeClosed(least, model.policy.deepestLevel(taker.gang()))
+                .filter(level -> on(model, taker, nodesAtLevel.applyAsInt(level))
+                        .find(victims, level)
+                        .isPresent())
+                .findFirst()
+                .orElse(least);
+    }
+
     /** Returns whether the taker could exceed a maximum of one model, and fits only with devices of both. */
     boolean needsMixOfModels(List<Victim> victims) {
         Set<String> gone = gone(victims);

@@ -39,8 +39,9 @@ final class VictimSets {
         return level != Protection.NEVER && trial.find(victims, level).isPresent();
     }
 
+    /** Returns the lowest level at which the taker may take these victims, and use the nodes that they leave. */
     int level(List<Victim> victims) {
-        return protection.level(victims);
+        return trial.lowestLevel(victims, protection.level(victims));
     }
 
     boolean needMixOfModels(List<Victim> victims) {
