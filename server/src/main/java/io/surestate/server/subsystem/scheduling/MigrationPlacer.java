@@ -8,7 +8,6 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.PublishedQueue;
@@ -24,7 +23,6 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Places a running gang anew, on what {@link OpenNodes} leaves to it. It works beside the queue, on another thread. Not thread-safe. */
 final class MigrationPlacer {
@@ -68,21 +66,17 @@ final class MigrationPlacer {
         NodeScope scope = open.scopeOutside(avoided, claimant);
         TenantUsage others = tracker.usage().overlay();
         others.add(claimant.accounts(), tracker.held(held), -1, 0);
-        if (others.violation(claimant.accounts(), tracker.held(held), 0).isPresent()) {
-            // A limit that was lowered stops no running job, so the gang may take along what it has.
-            PendingGang same =
-                    Claimant.migrating(tracker, limitedTo(held, entry.job())).gang();
-            return result(scheduler.take(same, scope), () -> misfit(claimant, scope));
+        Optional<GangPlacement> placed = others.violation(claimant.accounts(), tracker.held(held), 0)
+                        .isEmpty()
+                ? open.placeOutside(avoided, scheduler, claimant, others).placement()
+                : Optional.empty();
+        if (placed.isEmpty() && QuotaPlacer.isLimited(claimant.accounts(), others)) {
+            // A quota never blocks a migration, so the gang may take along the tasks that it has.
+            placed = scheduler.take(
+                    Claimant.migrating(tracker, limitedTo(held, entry.job())).gang(), scope);
         }
-        QuotaPlacer.Result placed = open.placeOutside(avoided, scheduler, claimant, others);
-        return result(
-                placed.placement(),
-                () -> placed.violation().map(TenantUsage.Violation::describe).orElseGet(() -> misfit(claimant, scope)));
-    }
-
-    private static Result result(Optional<GangPlacement> placed, Supplier<String> reason) {
         return placed.map(gang -> new Result(gang.getPlacementsList(), ""))
-                .orElseGet(() -> new Result(List.of(), reason.get()));
+                .orElseGet(() -> new Result(List.of(), misfit(claimant, scope)));
     }
 
     private static Job limitedTo(List<Allocation> held, Job job) {

@@ -397,6 +397,42 @@ class MigrationLoopTest {
         server.advance(200);
     }
 
+    @Test
+    void aMaximumOfAnotherModelBlocksNoMigration() {
+        raiseLevel();
+        joinDomain("n1", "a");
+        runPair("train");
+        Envelope.Builder model = Envelope.newBuilder();
+        model.getSetAcceleratorBuilder()
+                .getAcceleratorBuilder()
+                .setModel("rare")
+                .addClasses("rare");
+        propose(model);
+        Envelope.Builder put = Envelope.newBuilder();
+        put.getPutTenantBuilder()
+                .setCreate(true)
+                .getTenantBuilder()
+                .setName("default")
+                .setWeight(1)
+                .getMaxBuilder()
+                .addDevicesBuilder()
+                .setName("rare")
+                .setAmount(1);
+        propose(put);
+        Hello.Builder hello = LoneServer.hello("n2", "i", 4).toBuilder();
+        hello.getSpecBuilder()
+                .addAllDevices(
+                        server.state().node("n1").orElseThrow().node().getSpec().getDevicesList())
+                .getDevicesBuilderList()
+                .forEach(device -> device.setModel("rare"));
+        server.core().agents().hello(new NoAgent(), hello.build());
+        server.settle();
+
+        drain("n1", 0);
+        server.advance(600);
+        assertThat(nominated("train")).containsExactly("n2", "n2");
+    }
+
     private List<String> nominated(String name) {
         return server.state().nominatedFor(job(name).job().getUid()).stream()
                 .map(Allocation::getNode)
