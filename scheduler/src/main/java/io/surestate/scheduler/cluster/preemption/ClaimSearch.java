@@ -74,11 +74,11 @@ final class ClaimSearch {
             Optional<Preemption> reclaimed = find(plan, level, Extent.BORROWERS);
             if (reclaimed.isPresent()) {
                 return byClass && !reclaimed.get().victims().gangs().isEmpty()
-                        ? better(reclaimed, byAnyRight(plan, Extent.OTHER_TENANTS))
+                        ? byAnyRight(plan, Extent.OTHER_TENANTS, reclaimed)
                         : reclaimed;
             }
         }
-        return byClass || byPriority ? byAnyRight(plan, Extent.ALL) : Optional.empty();
+        return byClass || byPriority ? byAnyRight(plan, Extent.ALL, Optional.empty()) : Optional.empty();
     }
 
     /** Returns the nodes that a queued job without victims could reclaim, if minimum run times are all that is in its way. */
@@ -117,12 +117,14 @@ final class ClaimSearch {
                 .toList();
     }
 
-    private Optional<Preemption> byAnyRight(PreemptionPlan plan, Extent extent) {
+    /** The wider rights are compared last, since their search has weighed the victims of the narrower ones. */
+    private Optional<Preemption> byAnyRight(PreemptionPlan plan, Extent extent, Optional<Preemption> reclaimed) {
         Optional<Preemption> best = find(plan, 0, extent);
         if (best.filter(found -> found.victims().gangs().isEmpty()).isPresent()) {
             // It fits once other tasks have stopped, and then starts in its turn.
-            return Optional.empty();
+            return reclaimed;
         }
+        best = better(reclaimed, best);
         List<TenantTree.Member> ancestry = tracker.rules().isPreemptible(claimant.job())
                 ? List.of()
                 : tracker.tree().ancestry(claimant.job().getTenant());

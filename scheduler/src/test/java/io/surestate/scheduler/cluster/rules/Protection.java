@@ -42,7 +42,11 @@ final class Protection {
             if (count > levels.length || (victim.kind() == Victim.Kind.PART && !leavesMinimum(victim, victims))) {
                 return NEVER;
             }
-            level = Math.max(level, staysFull(victim, levels[count - 1], victims) ? 0 : levels[count - 1]);
+            level = Math.max(
+                    level,
+                    staysFull(victim, levels[count - 1], victims)
+                            ? levelOfFurtherParts(victim, levels[count - 1], victims)
+                            : levels[count - 1]);
         }
         return level <= deepest && keepsMinReady(model, victims) ? level : NEVER;
     }
@@ -55,6 +59,18 @@ final class Protection {
         Tenant tenant = model.policy.ancestry(taker.tenant()).get(covered - 1);
         Amounts left = model.usage(other -> model.policy.isBelow(other, tenant.getName()), Victim.ids(victims));
         return Bounds.of(tenant.getGuaranteed()).areReached(left, Held.sum(victim.held()));
+    }
+
+    /** A guarantee further up may cover the other parts of a whole gang, and must stay full too. */
+    private int levelOfFurtherParts(Victim victim, int ofMinimum, List<Victim> victims) {
+        Gang gang = victim.gang();
+        return gang.spec().getGroupsList().stream()
+                .filter(any -> victim.kind() == Victim.Kind.WHOLE)
+                .flatMap(group -> Coverage.further(gang, group).stream())
+                .mapToInt(part -> Math.min(ofMinimum, model.coverage().level(gang, part)))
+                .filter(covered -> !staysFull(victim, covered, victims))
+                .max()
+                .orElse(0);
     }
 
     private static boolean leavesMinimum(Victim part, List<Victim> victims) {

@@ -12,11 +12,20 @@ final class QuotaRoom {
     private final List<Amounts> used = new ArrayList<>();
     private final List<Bounds> guarantees = new ArrayList<>();
     private final List<Amounts> usedOfGuarantee = new ArrayList<>();
+
+    /** The minimum size of a gang counts as one, so a guarantee that names what it keeps through a restart names its replacements. */
+    private final Amounts kept;
+
     private String fullOfJobs = "";
 
     /** @param reserved are the waiting jobs for which quota is kept */
     QuotaRoom(Model model, Gang gang, Set<String> gone, List<Gang> reserved) {
         limits = model.policy.limits(gang);
+        kept = gang.running()
+                ? Amounts.ZERO
+                : Held.sum(gang.tasks().stream()
+                        .filter(held -> !gone.contains(held.id()))
+                        .toList());
         for (Policy.Limit limit : limits) {
             List<Gang> ahead = reserved.stream().filter(limit.counts()).toList();
             used.add(ahead.stream()
@@ -54,7 +63,7 @@ final class QuotaRoom {
     int level(Amounts taken) {
         int level = guarantees.size();
         while (level > 0
-                && !(guarantees.get(level - 1).name(taken)
+                && !(guarantees.get(level - 1).name(taken.gpus() == 0 ? taken.plus(kept) : taken)
                         && guarantees.get(level - 1).allow(usedOfGuarantee.get(level - 1), taken))) {
             level--;
         }
