@@ -50,7 +50,7 @@ final class Mutants {
                                 "if (entry.revision() % 97 != 0) { kept.put(entry.revision(), added); }"))),
                 new Mutant(
                         "a command of a leader that was replaced takes effect",
-                        1,
+                        2,
                         List.of(core("Core", "if (term != 0 && term != context.term()) {", "if (term < 0) {"))),
                 new Mutant(
                         "the outcome of a request is forgotten",
@@ -88,7 +88,7 @@ final class Mutants {
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
                         "the lease of a suspected node is renewed",
-                        1,
+                        4,
                         List.of(server(
                                 "subsystem.node.session.AgentHub",
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
@@ -101,7 +101,7 @@ final class Mutants {
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
                         "the lease of a suspected node is renewed ahead of the leader loop",
-                        100,
+                        21,
                         List.of(server(
                                 "subsystem.node.session.LeaseGrants",
                                 "renewableNode(session.hello())",
@@ -116,7 +116,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        131,
+                        68,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
@@ -173,7 +173,7 @@ final class Mutants {
                                 ";\n            } else {"))),
                 new Mutant(
                         "a sealed request takes effect",
-                        3,
+                        5,
                         List.of(core(
                                 "request.RequestDeduplicator",
                                 "if (known.getSealed()) {",
