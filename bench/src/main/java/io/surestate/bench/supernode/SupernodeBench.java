@@ -6,6 +6,7 @@ import io.surestate.bench.harness.IntegerArgument;
 import io.surestate.bench.supernode.Packing.Figure;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
+import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.batch.JobLog;
 import io.surestate.sim.external.SchedulerFailure;
@@ -107,6 +108,9 @@ public final class SupernodeBench implements Runnable {
             description = "Your own scheduler, as for ssctl simulate. Default: the servers' scheduler.")
     private String scheduler = "";
 
+    @Option(names = "--fcfs", description = "Order the built-in queue by submission instead of by area.")
+    private boolean fcfs;
+
     @Option(names = "--seeds", split = ",", paramLabel = "SEED", description = "Seeds of each row. Default: 1,2,3.")
     private List<Long> seeds = List.of(1L, 2L, 3L);
 
@@ -154,7 +158,7 @@ public final class SupernodeBench implements Runnable {
         if (sbatch) {
             return new SbatchRun(row.scenario().racks(), mix).play(end);
         }
-        VirtualRun run = new VirtualRun(row.scenario(), mix, seed);
+        VirtualRun run = new VirtualRun(row.scenario(), mix, seed, fcfs ? QueueOrder.FCFS : QueueOrder.AREA_LEARNED);
         try {
             return scheduler.isEmpty() ? run.play(end) : run.play(end, scheduler);
         } catch (SchedulerFailure failed) {

@@ -14,7 +14,10 @@ import io.surestate.log.v1.ReportTasks;
 import io.surestate.manifest.hardware.FakeNodes;
 import io.surestate.scheduler.classify.StatedTypes;
 import io.surestate.scheduler.classify.TypeClassifier;
+import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.queue.Backfill;
+import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.sim.driver.ReplayDriver;
@@ -51,6 +54,10 @@ final class VirtualRun implements ReplayHooks {
     private boolean failing;
 
     VirtualRun(Scenario scenario, Mix mix, long seed) {
+        this(scenario, mix, seed, QueueOrder.AREA_LEARNED);
+    }
+
+    VirtualRun(Scenario scenario, Mix mix, long seed, QueueOrder order) {
         this.scenario = scenario;
         this.racks = scenario.racks();
         this.mix = mix;
@@ -59,7 +66,8 @@ final class VirtualRun implements ReplayHooks {
                 .with(scenario.rules())
                 .build();
         cluster.advance(EPOCH_MILLIS);
-        this.driver = new ReplayDriver(cluster, this);
+        this.driver =
+                new ReplayDriver(cluster, ClusterQueue.replaying(new SplittableRandom(1), order, Backfill.EASY), this);
         this.packing = new Packing(racks, mix.warmUpMillis());
         this.limits = new SplittableRandom(seed).split();
         this.failures = limits.split();
