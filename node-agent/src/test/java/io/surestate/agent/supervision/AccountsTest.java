@@ -75,7 +75,9 @@ class AccountsTest {
                 directory = directory.resolve("..").normalize()) {
             assumeTrue(directory.toFile().setExecutable(true, false));
         }
-        String script = "id -un; id -gn; echo $HOME; : >mine && echo wrote; ls ../.. .. ../out; cat ../task.journal";
+        // The launcher creates the output's directory when it has read the first line.
+        String script = "id -un; id -gn; echo $HOME; : >mine && echo wrote; until [ -d ../out ]; do :; done;"
+                + " ls ../.. .. ../out; cat ../task.journal";
         TaskReport report = ended(Tasks.shell(1, script + "; exit 0"), "nobody");
         assertThat(report.getReason()).isEmpty();
         assertThat(Files.readAllLines(root.resolve("tasks/a-1/out/stdout.000000000")))
