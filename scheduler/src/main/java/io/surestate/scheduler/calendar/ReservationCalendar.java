@@ -56,6 +56,15 @@ public record ReservationCalendar(List<Window> windows, long now) {
                         .toList();
     }
 
+    /** Returns when a further window is next {@link #closedTo} such a job, or {@link Long#MAX_VALUE}. */
+    public long nextClosing(List<String> path, long duration) {
+        return windows.stream()
+                .filter(window -> window.start() >= now + duration && !window.admits(path))
+                .mapToLong(window -> window.start() - duration + 1)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Returns the windows that have begun. */
     public List<Window> active() {
         return windows.stream().filter(window -> window.start() <= now).toList();

@@ -14,7 +14,6 @@ import io.surestate.scheduler.cluster.claim.GrowthParts;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
-import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -26,6 +25,7 @@ import io.surestate.statemachine.state.value.PendingJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Adds tasks and spares to running gangs, on what {@link OpenNodes} leaves to them. Not thread-safe.
@@ -86,8 +86,7 @@ final class Growth {
                             || tracker.imex().endsPlan(state, grown.get(grown.size() - 1), grown.size()))) {
                 break;
             }
-            wakeAt = Math.min(
-                    wakeAt, DomainWait.of(state, job, input.clusterMillis()).endTimestamp());
+            wakeAt = Math.min(wakeAt, open.domainWait(job).endTimestamp());
             // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
             Optional<GangPlacement> possible = JobFailure.attribute(
                     job, () -> place(Claimant.growing(tracker, entry, calendar.now()), open, usage));
@@ -98,10 +97,9 @@ final class Growth {
     }
 
     private Optional<GangPlacement> place(Claimant claimant, OpenNodes open, TenantUsage usage) {
-        List<Claimant> requests =
-                QuotaPlacer.isLimited(claimant.accounts(), usage) ? GrowthParts.of(claimant) : List.of(claimant);
-        return requests.stream()
-                .flatMap(request -> open.place(scheduler, request, usage).placement().stream())
+        Stream<Claimant> requests =
+                QuotaPlacer.isLimited(claimant.accounts(), usage) ? GrowthParts.of(claimant) : Stream.of(claimant);
+        return requests.flatMap(request -> open.place(scheduler, request, usage).placement().stream())
                 .findFirst();
     }
 

@@ -58,7 +58,7 @@ final class NearestFit {
         List<NodeRow> able = new ArrayList<>();
         for (int at = 0; at < nodes.size(); at++) {
             NodeRow row = capacity.node(nodes.get(at));
-            if (row.hasAnything() && allow(fixed, row)) {
+            if (row.hasAnything() && allow(fixed, row) && (shape.devices().isEmpty() || row.deviceCount() > 0)) {
                 there.add(row);
                 if (couldHold(row, shape)) {
                     able.add(row);

@@ -22,6 +22,14 @@ public record JobRange(
                 job.requested(), job.requested(), job.predicted(), job.predicted(), job.submitted(), job.submitted());
     }
 
+    /** Returns whether a job with this time limit and this time of submission can be among them. */
+    public boolean mayHave(long requested, long submitted) {
+        return requestedMin <= requested
+                && requested <= requestedMax
+                && submittedMin <= submitted
+                && submitted <= submittedMax;
+    }
+
     JobRange union(JobRange one, JobRange other) {
         return new JobRange(
                 Math.min(requestedMin, Math.min(one.requestedMin, other.requestedMin)),

@@ -6,6 +6,7 @@ import static io.surestate.scheduler.cluster.TestCluster.devices;
 import static io.surestate.scheduler.cluster.TestCluster.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.log.v1.CordonNode;
@@ -22,6 +23,12 @@ class RareSituationsTest extends RackFixture {
     private void cordon(String node) {
         cluster.cluster.apply(
                 Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode(node)));
+    }
+
+    private void minimumRunTime(long millis) {
+        Envelope.Builder settings = Envelope.newBuilder();
+        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(millis);
+        cluster.cluster.apply(settings);
     }
 
     private static Job.Builder onModel(String model, Job.Builder job) {
@@ -101,6 +108,16 @@ class RareSituationsTest extends RackFixture {
     }
 
     @Test
+    void aGangWhoseMinimumBorrowsIsNotToldToWaitForAMinimumRunTime() {
+        minimumRunTime(15 * MINUTE);
+        cluster.nodes(1, "a", 4).run(job("guest", "borrower", 1, 4, 0));
+        cluster.nodes(1, "b", 4).tenant("t", tenant -> tenant.setGuaranteed(devices("a", 4)));
+        assertThat(run(elastic(1, gang(2)))).isEqualTo("b");
+        assertThat(cluster.queue.waits().growthObstacle(cluster.live("gang").getUid()))
+                .isEmpty();
+    }
+
+    @Test
     void aJobGetsItsReservationAsSoonAsAServiceHasLeft() {
         cluster.nodes(2, "a", 4);
         Job.Builder service = job("t", "service", 1, 4, 0);
@@ -122,9 +139,7 @@ class RareSituationsTest extends RackFixture {
     @Test
     void laterBorrowersDoNotProlongTheWaitForAMinimumRunTime() {
         cluster.nodes(3, "a", 4).tenant("t", tenant -> tenant.setGuaranteed(devices("gpu", 12)));
-        Envelope.Builder settings = Envelope.newBuilder();
-        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(15 * MINUTE);
-        cluster.cluster.apply(settings);
+        minimumRunTime(15 * MINUTE);
         cluster.run(job("guest", "base", 1, 4, 5 * HOUR));
         cluster.run(gang(3));
         cluster.pass(1_000);
@@ -135,6 +150,49 @@ class RareSituationsTest extends RackFixture {
         cluster.pass(2 * HOUR);
         assertThat(cluster.startOf("later0")).isEqualTo(1_000);
         assertThat(cluster.startOf("gang")).isBetween(15 * MINUTE, 15 * MINUTE + 1_000);
+    }
+
+    @Test
+    void theHeadReclaimsAlthoughQuotaIsReservedForAJobBehindIt() {
+        cluster.nodes(1, "a", 4).nodes(1, "b", 4);
+        cluster.tenant("t", tenant -> tenant.setGuaranteed(devices("gpu", 4)).setMax(devices("gpu", 4)));
+        cluster.run(onModel("a", job("guest", "borrower", 1, 4, 0)));
+        cluster.run(job("t", "first", 1, 4, 0));
+        cluster.run(onModel("a", job("t", "head", 1, 4, HOUR)));
+        cluster.run(onModel("b", job("t", "behind", 1, 1, 10 * HOUR)));
+        cluster.pass(10 * MINUTE);
+        finish("first");
+        cluster.pass(MINUTE);
+        assertThat(cluster.runningNames()).contains("head");
+    }
+
+    @Test
+    void growthGoesOnAsSoonAsAWindowIsTooNearForTheJobThatWaits() {
+        cluster.nodes(2, "a", 4);
+        cluster.run(job("t", "short", 1, 4, HOUR));
+        cluster.run(elastic(1, job("t", "gang", 2, 4, HOUR)));
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("maintenance")
+                .addAllNodes(cluster.nodesOf("short"))
+                .setStartMillis(TestCluster.START + 2 * HOUR + 12_000)
+                .setDurationMillis(HOUR));
+        cluster.run(job("t", "head", 2, 4, MINUTE));
+        cluster.run(job("t", "waiting", 2, 4, 2 * HOUR));
+        finish("short");
+        cluster.pass(11_500);
+        assertThat(where("gang")).isEqualTo("a");
+        cluster.pass(2_000);
+        assertThat(where("gang")).isEqualTo("aa");
+    }
+
+    @Test
+    void aReasonNamesNoNodeThatHasNoneOfTheDevices() {
+        cluster.nodes(1, "a", 4).nodes(1, "login", 0);
+        cluster.run(job("t", "running", 1, 4, HOUR));
+        cluster.run(job("t", "head", 1, 4, HOUR));
+        cluster.run(job("t", "behind", 1, 2, 10 * HOUR));
+        cluster.pass(10 * MINUTE);
+        assertThat(cluster.reason("behind")).contains("no further node is left").doesNotContain("login");
     }
 
     @Test

@@ -15,13 +15,16 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The nodes that a queued job could use, while it is too young for a backfill reservation. Growth stays off them, since a gang keeps what
  * it has added until it ends.
  *
- * @param untilMillis the timestamp from which the job can get a reservation
+ * @param untilMillis the timestamp from which the job can get a reservation, or no longer ends before a window
  */
 public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
     private record Place(String tenant, BitSet nodes, List<Window> closed) {}
@@ -33,19 +36,28 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
         long reserveAfter = tracker.state().meta().getSettings().getKeepRoomAfterMillis();
         Map<Place, AwaitedNodes> byPlace = new LinkedHashMap<>();
         Map<List<Object>, Boolean> fits = new LinkedHashMap<>();
+        Map<List<Object>, Boolean> lacking = new LinkedHashMap<>();
+        Set<String> holders = open.holders().map(Job::getUid).collect(Collectors.toCollection(TreeSet::new));
         for (PendingJobs.Entry entry : pending.entries()) {
             Job job = entry.job();
             long until = JobFacts.queuedSince(job) + reserveAfter;
-            if (until <= calendar.now() || !lacksResources(entry, open) || hasReservation(job, open)) {
+            if (until <= calendar.now()
+                    || !lacking.computeIfAbsent(
+                            List.of(
+                                    entry.limited(),
+                                    holders.contains(job.getUid())
+                                            ? job.getUid()
+                                            : job.getSpec().getPriority()),
+                            first -> lacksResources(entry, open))
+                    || hasReservation(job, open)) {
                 continue;
             }
+            List<String> path = tracker.tree().path(job.getTenant());
+            long limit = JobFacts.shortestLimit(job);
             Place place = new Place(
                     job.getTenant(),
                     entry.requests().nodes(tracker),
-                    calendar.closedTo(
-                            tracker.tree().path(job.getTenant()),
-                            JobFacts.shortestLimit(job),
-                            entry.requests().key.needs()));
+                    calendar.closedTo(path, limit, entry.requests().key.needs()));
             AwaitedNodes known = byPlace.get(place);
             if ((known == null
                             || tracker.rules().priority(job) > tracker.rules().priority(known.job()))
@@ -55,7 +67,7 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
                 Predicate<String> nodes = tracker.eligibleNodes()
                         .contains(place.nodes())
                         .and(node -> place.closed().stream().noneMatch(window -> window.hasNode(node)));
-                byPlace.put(place, new AwaitedNodes(job, nodes, until));
+                byPlace.put(place, new AwaitedNodes(job, nodes, Math.min(until, calendar.nextClosing(path, limit))));
             }
         }
         return List.copyOf(byPlace.values());

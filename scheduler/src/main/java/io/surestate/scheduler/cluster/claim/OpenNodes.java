@@ -9,6 +9,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.backfill.ReservedQuota;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -81,7 +82,16 @@ public record OpenNodes(
                         .map(one -> List.of(rank(one.job()), one.reserved(), one.start()))
                         .toList(),
                 quota.stream().map(one -> rank(one.job())).toList(),
-                awaited.stream().map(one -> rank(one.job())).toList());
+                awaited.stream()
+                        .map(one -> List.of(rank(one.job()), one.untilMillis()))
+                        .toList());
+    }
+
+    /** Returns the queued jobs for which nodes or quota are reserved. */
+    public Stream<Job> holders() {
+        return Stream.concat(
+                reservations.all().stream().map(BackfillReservation::job),
+                quota.stream().map(ReservedQuota::job));
     }
 
     private Object rank(Job holder) {
@@ -132,10 +142,13 @@ public record OpenNodes(
                         node -> !reserved.contains(node) && closed.stream().noneMatch(window -> window.hasNode(node)));
     }
 
-    /** Returns an overlay of this usage with the quota that it must leave to queued jobs. */
+    /** Returns an overlay of this usage with the quota that it must leave to queued jobs. One that has some reserved is ahead of the later ones. */
     public TenantUsage withReservedQuota(Claimant claimant, TenantUsage usage) {
         TenantUsage overlay = usage.overlay();
-        quota.stream().filter(one -> yields(claimant, one.job())).forEach(one -> one.addTo(overlay));
+        quota.stream()
+                .takeWhile(one -> claimant.kind() != Claimant.Kind.START || yields(claimant, one.job()))
+                .filter(one -> yields(claimant, one.job()))
+                .forEach(one -> one.addTo(overlay));
         return overlay;
     }
 

@@ -30,6 +30,7 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads from jobs and settings what the queue needs. Times are timestamps in milliseconds. Pure. */
@@ -206,12 +207,20 @@ public final class JobFacts {
 
     /** Counts the tasks of a group among these allocations, without its spares. A broken slice counts whole. */
     public static int tasksOf(TaskGroup group, List<Allocation> held) {
+        return inWholeSlices(
+                group,
+                held.stream()
+                        .map(Allocation::getTask)
+                        .filter(task -> task.getGroup().equals(group.getName()))
+                        .mapToInt(task -> task.getIndex()));
+    }
+
+    /** Counts the tasks of the group's slices that have any of these indexes. Those of spares do not count. */
+    public static int inWholeSlices(TaskGroup group, IntStream indexes) {
         int size = Math.max(1, group.getTopology().getSliceTasks());
         return size
-                * (int) held.stream()
-                        .map(Allocation::getTask)
-                        .filter(task -> task.getGroup().equals(group.getName()) && task.getIndex() < group.getCount())
-                        .map(task -> task.getIndex() / size)
+                * (int) indexes.filter(index -> index < group.getCount())
+                        .map(index -> index / size)
                         .distinct()
                         .count();
     }

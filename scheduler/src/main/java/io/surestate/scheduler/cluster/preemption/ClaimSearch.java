@@ -13,6 +13,7 @@ import io.surestate.scheduler.cluster.preemption.PreemptionRights.Extent;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ final class ClaimSearch {
     }
 
     Optional<Preemption> find(PreemptionPlan plan) {
-        for (int level : levels(plan)) {
+        for (int level : plan.reclaimingLevels(claimant, levelsWithRoom)) {
             Optional<Preemption> reclaimed = find(plan, level, Extent.BORROWERS);
             if (reclaimed.isPresent()) {
                 return byClass && !reclaimed.get().victims().gangs().isEmpty()
@@ -84,7 +85,7 @@ final class ClaimSearch {
     /** Returns the nodes that a queued job without victims could reclaim, if minimum run times are all that is in its way. */
     Optional<BackfillReservation> deferred(PreemptionPlan plan) {
         long now = open.calendar().now();
-        if (claimant.kind() != Claimant.Kind.START || plan.protectedUntil(any -> true) <= now) {
+        if (claimant.kind() != Claimant.Kind.START || !plan.protectsAnyAt(now)) {
             return Optional.empty();
         }
         for (int level : levelsWithRoom) {
@@ -107,38 +108,28 @@ final class ClaimSearch {
         return Optional.empty();
     }
 
-    /** What a gang adds is no safer than its minimum size. If it reclaimed at a deeper level, two gangs could take from each other for ever. */
-    private List<Integer> levels(PreemptionPlan plan) {
-        int deepest = claimant.kind() == Claimant.Kind.GROWTH ? plan.levelOf(claimant.job()) : Integer.MAX_VALUE;
-        return levelsWithRoom.stream()
-                .map(level -> Math.min(level, deepest))
-                .filter(level -> level > 0)
-                .distinct()
-                .toList();
-    }
-
     /** The wider rights are compared last, since their search has weighed the victims of the narrower ones. */
     private Optional<Preemption> byAnyRight(PreemptionPlan plan, Extent extent, Optional<Preemption> reclaimed) {
-        Optional<Preemption> best = find(plan, 0, extent);
-        if (best.filter(found -> found.victims().gangs().isEmpty()).isPresent()) {
+        Optional<Preemption> borrowing = find(plan, 0, extent);
+        if (borrowing.filter(found -> found.victims().gangs().isEmpty()).isPresent()) {
             // It fits once other tasks have stopped, and then starts in its turn.
             return reclaimed;
         }
-        best = better(reclaimed, best);
+        List<Preemption> choices =
+                Stream.concat(reclaimed.stream(), borrowing.stream()).collect(Collectors.toCollection(ArrayList::new));
         List<TenantTree.Member> ancestry = tracker.rules().isPreemptible(claimant.job())
                 ? List.of()
                 : tracker.tree().ancestry(claimant.job().getTenant());
         for (int level = 1; level <= ancestry.size(); level++) {
             TenantTree.Member member = ancestry.get(level - 1);
-            if (!member.guaranteed().isEmpty() && (best.isEmpty() || !isBeyond(member))) {
-                best = better(best, find(plan, level, extent));
+            if (!member.guaranteed().isEmpty() && (choices.isEmpty() || !isBeyond(member))) {
+                find(plan, level, extent).ifPresent(wider -> {
+                    choices.removeIf(wider::supersedes);
+                    choices.add(wider);
+                });
             }
         }
-        return best;
-    }
-
-    private static Optional<Preemption> better(Optional<Preemption> one, Optional<Preemption> other) {
-        return one.isEmpty() || (other.isPresent() && other.get().isBetterThan(one.get())) ? other : one;
+        return choices.stream().reduce((one, other) -> other.isBetterThan(one) ? other : one);
     }
 
     /** Such a tenant would have to stop more than the job needs in order to have it within the guarantee. */
@@ -152,18 +143,16 @@ final class ClaimSearch {
         PreemptionRights rights = rights(level, extent);
         VictimTrials trials = trials(plan, rights, claimant);
         List<Victim> candidates = trials.useful(plan.candidates(rights));
-        Optional<Preemption> found = Optional.empty();
-        for (Claimant request : GrowthParts.of(claimant)) {
-            for (Claimant size :
-                    found.isEmpty() ? sizes(plan, rights, trials, request, candidates) : List.<Claimant>of()) {
-                if (found.isEmpty()) {
+        Optional<Preemption> found = GrowthParts.of(claimant)
+                .flatMap(request -> sizes(plan, rights, trials, request, candidates).stream())
+                .flatMap(size -> {
                     trials.ask(size);
                     VictimSearch search = new VictimSearch(plan, rights, trials);
-                    found = search.among(candidates);
+                    Optional<Preemption> victims = search.among(candidates);
                     shortfalls = shortfalls.isEmpty() ? search.shortfalls() : shortfalls;
-                }
-            }
-        }
+                    return victims.stream();
+                })
+                .findFirst();
         searches += trials.searches();
         // A claimant that fits on other devices, once the tasks there have stopped, borrows those.
         return found.filter(some -> some.victims().gangs().isEmpty()

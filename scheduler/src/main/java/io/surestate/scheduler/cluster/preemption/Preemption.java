@@ -22,6 +22,14 @@ record Preemption(PreemptionRights rights, VictimSet victims, GangPlacement plac
                 : sparesPriority(other);
     }
 
+    /** Returns whether it answers the same request at the same level as one with narrower rights, whose victims its search has weighed. */
+    boolean supersedes(Preemption narrower) {
+        return rights.level() == narrower.rights.level()
+                && domainsMax == narrower.domainsMax
+                && victims.kind() == narrower.victims.kind()
+                && placement.getPlacementsCount() == narrower.placement.getPlacementsCount();
+    }
+
     /** Returns whether it spares one of the other's gangs, and takes in its place only jobs of that tenant with a lower priority. */
     private boolean sparesPriority(Preemption other) {
         List<RunningGang> further = victims.gangs().stream()

@@ -102,7 +102,7 @@ public final class PreemptionObstacles {
         }
 
         Optional<Obstacle> find() {
-            if (rightsAt(now).isEmpty()) {
+            if (rightsAt(now, levels).isEmpty()) {
                 return uncovered().map(this::lasting);
             }
             List<RunningGang> gangs = running.list(now);
@@ -133,17 +133,17 @@ public final class PreemptionObstacles {
             return new Obstacle("it reclaims nothing, because " + why, OptionalLong.empty());
         }
 
-        private List<PreemptionRights> rightsAt(long time) {
+        private List<PreemptionRights> rightsAt(long time, List<Integer> reclaiming) {
             boolean byRank = claimant.kind() != Claimant.Kind.GROWTH
                     && (tracker.rules().preempts(job) || PreemptionRights.preemptsByPriority(tracker, job));
             PreemptionRights.Extent extent = byRank ? PreemptionRights.Extent.ALL : PreemptionRights.Extent.BORROWERS;
-            return Stream.concat(levels.stream(), byRank ? Stream.of(0) : Stream.empty())
+            return Stream.concat(reclaiming.stream(), byRank ? Stream.of(0) : Stream.empty())
                     .map(level -> new PreemptionRights(tracker, job, level, extent, time))
                     .toList();
         }
 
         private boolean canPreempt(PreemptionPlan plan, List<RunningGang> gangs, long time) {
-            return rightsAt(time).stream()
+            return rightsAt(time, plan.reclaimingLevels(claimant, levels)).stream()
                     .anyMatch(rights -> new VictimTrials(plan, rights, open, claimant)
                             .fitsWithoutAll(
                                     gangs.stream().flatMap(rights::candidates).toList())
@@ -253,7 +253,7 @@ public final class PreemptionObstacles {
                     .flatMap(victim -> victim.get().stream())
                     .toList()));
             Set<String> nodes = scheduler.probe(claimant.gang(), open.scope(claimant));
-            List<PreemptionRights> rights = rightsAt(Long.MAX_VALUE);
+            List<PreemptionRights> rights = rightsAt(Long.MAX_VALUE, levels);
             return gangs.stream()
                     .filter(gang -> gang.victims.stream().anyMatch(one -> VictimTrials.isOn(one, nodes::contains)))
                     .filter(gang -> rights.stream()

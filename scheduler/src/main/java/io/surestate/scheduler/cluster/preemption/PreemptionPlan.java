@@ -43,6 +43,7 @@ final class PreemptionPlan {
 
     private final Set<Victim.Kind> kinds = EnumSet.noneOf(Victim.Kind.class);
     private final Map<String, Integer> lowestPriorities = new TreeMap<>();
+    private long lastProtection;
     private int placements;
     private int evictions;
 
@@ -60,6 +61,7 @@ final class PreemptionPlan {
         this.withSome = withSome;
         for (RunningGang gang : running) {
             gang.victims.forEach(one -> kinds.add(one.kind()));
+            lastProtection = Math.max(lastProtection, gang.protectedUntil);
             lowestPriorities.merge(gang.job.getTenant(), gang.priority, Math::min);
         }
     }
@@ -74,13 +76,30 @@ final class PreemptionPlan {
         return gang.priority <= lowestPriorities.getOrDefault(gang.job.getTenant(), gang.priority);
     }
 
-    /** Returns the guarantee level of the minimum size of a running gang. */
-    int levelOf(Job job) {
+    /**
+     * Returns the guarantee levels at which a claimant may reclaim, given those that have room for it. What a gang adds is no safer than
+     * its minimum size. If it reclaimed at a deeper level, two gangs could take from each other for ever.
+     */
+    List<Integer> reclaimingLevels(Claimant claimant, List<Integer> withRoom) {
+        int deepest = claimant.kind() == Claimant.Kind.GROWTH ? levelOf(claimant.job()) : Integer.MAX_VALUE;
+        return withRoom.stream()
+                .map(level -> Math.min(level, deepest))
+                .filter(level -> level > 0)
+                .distinct()
+                .toList();
+    }
+
+    private int levelOf(Job job) {
         return running.stream()
                 .filter(gang -> gang.job.getUid().equals(job.getUid()))
                 .mapToInt(gang -> gang.level)
                 .findFirst()
                 .orElse(0);
+    }
+
+    /** Returns whether any running gang has not had its minimum run time by this timestamp. */
+    boolean protectsAnyAt(long now) {
+        return lastProtection > now;
     }
 
     /** Returns the timestamp at which all of these running gangs have had their minimum run time, or reached their time limit. */

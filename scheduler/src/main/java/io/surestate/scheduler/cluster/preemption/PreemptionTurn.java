@@ -7,6 +7,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.scheduler.cluster.backfill.DeferredReclaims;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
@@ -21,6 +22,7 @@ import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,10 @@ final class PreemptionTurn implements QueueVisitor {
     private final FairShare shares;
     private final Set<String> uids = new LinkedHashSet<>();
     private final List<PlannedGang> started = new ArrayList<>();
+
+    /** Holds, by uid, the jobs for which something is reserved. They may use more than others of their class, so they fail by themselves. */
+    private final Map<String, PendingJobs.Entry> holders = new LinkedHashMap<>();
+
     private Optional<PreemptionPlan> plan = Optional.empty();
     private OpenNodes open;
     private long searches;
@@ -71,6 +77,9 @@ final class PreemptionTurn implements QueueVisitor {
         this.blocked = blocked;
         this.shares = tracker.fairShare(open.calendar().now());
         failed.beginTurn(open.kept());
+        open.holders()
+                .flatMap(job -> pending.named(job.getUid()).stream())
+                .forEach(entry -> holders.put(entry.job().getUid(), entry));
     }
 
     /** Offers the queue, in its order. */
@@ -102,7 +111,18 @@ final class PreemptionTurn implements QueueVisitor {
             return JobRange.ALL;
         }
         long from = failed.skippedFromMillis(limited, priority);
-        return range -> range.requestedMin() >= from;
+        List<Job> untried = holders.values().stream()
+                .filter(entry -> from != Long.MAX_VALUE && entry.limited().equals(limited))
+                .filter(entry -> failed.skippedFromMillis(key(entry), priority) > JobFacts.limit(entry.job()))
+                .map(PendingJobs.Entry::job)
+                .toList();
+        return range -> range.requestedMin() >= from
+                && untried.stream().noneMatch(job -> range.mayHave(JobFacts.limit(job), JobFacts.queuedSince(job)));
+    }
+
+    private Object key(PendingJobs.Entry entry) {
+        String uid = entry.job().getUid();
+        return holders.containsKey(uid) ? List.of(entry.limited(), uid) : entry.limited();
     }
 
     /** A job that a class limit holds back may share that limit with jobs that it can preempt. */
@@ -128,7 +148,7 @@ final class PreemptionTurn implements QueueVisitor {
             return false;
         }
         Optional<GangPlacement> gang = offer(
-                entry.limited(),
+                key(entry),
                 entry.job(),
                 () -> Claimant.starting(tracker, entry).runningFor(job.predicted()),
                 entry.requests().request(tracker),

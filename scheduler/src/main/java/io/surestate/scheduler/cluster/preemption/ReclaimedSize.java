@@ -7,6 +7,7 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -81,15 +82,11 @@ final class ReclaimedSize {
         if (indexes.isEmpty()) {
             return Claimant.tasks(gang, group);
         }
-        int size = Math.max(1, group.getTopology().getSliceTasks());
         Stream<Integer> joined = gang.joined().stream()
-                .filter(one -> one.group().equals(group.getName()) && !GroupSize.isSpare(group, one.index()))
+                .filter(one -> one.group().equals(group.getName()))
                 .map(PendingGang.Joined::index);
-        return size
-                * (int) Stream.concat(joined, indexes.stream())
-                        .map(index -> index / size)
-                        .distinct()
-                        .count();
+        return JobFacts.inWholeSlices(
+                group, Stream.concat(joined, indexes.stream()).mapToInt(Integer::intValue));
     }
 
     private static PendingGang resized(PendingGang gang, List<Placement> added, boolean withSpares) {

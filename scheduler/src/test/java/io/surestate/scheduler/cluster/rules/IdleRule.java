@@ -63,7 +63,12 @@ record IdleRule(Findings findings) {
                 findings.exercised(check);
             }
         };
-        new LimitsRule(forbidding, model, new Step(Optional.of(taker), placed, taker.givenUp(), List.of()), taker)
+        new LimitsRule(
+                        forbidding,
+                        (corner, applies) -> applies,
+                        model,
+                        new Step(Optional.of(taker), placed, taker.givenUp(), List.of()),
+                        taker)
                 .check(model.reservations);
     }
 

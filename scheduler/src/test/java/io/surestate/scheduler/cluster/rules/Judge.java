@@ -23,7 +23,12 @@ record Judge(Findings findings) implements Observer {
 
     private void check(Model model, Step step, List<BackfillReservation> before) {
         step.taker().ifPresent(taker -> {
-            new LimitsRule((check, holds, problem) -> findings.check(check, model, holds, problem), model, step, taker)
+            new LimitsRule(
+                            (check, holds, problem) -> findings.check(check, model, holds, problem),
+                            findings::excuses,
+                            model,
+                            step,
+                            taker)
                     .check(before);
             if (!step.victims().isEmpty()) {
                 new GuaranteeRule(findings, model)

@@ -6,10 +6,11 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** Checks the second half of rule 1: quotas, windows and reservations bind every taker. */
-record LimitsRule(Verdicts verdicts, Model model, Step step, Taker taker) {
+record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model model, Step step, Taker taker) {
     interface Verdicts {
         void accept(Check check, boolean holds, Supplier<String> problem);
     }
@@ -80,7 +81,7 @@ record LimitsRule(Verdicts verdicts, Model model, Step step, Taker taker) {
             if (!waiter.isOld()
                     && !waiter.holdsReservation()
                     && !waiter.mayLackQuota(others)
-                    && !waiter.needsExactCombination()) {
+                    && !waiter.needsExactCombination(ExhaustiveFit.ANY_RACKS)) {
                 report(
                         Check.GROWTH_YIELDS,
                         (nodes() & waiter.usableNodes()) == 0,
@@ -121,7 +122,13 @@ record LimitsRule(Verdicts verdicts, Model model, Step step, Taker taker) {
             int fewest = new ExhaustiveFit(model, Taker.whole(gang, Taker.Kind.START, TaskGroup::getCount))
                     .fewestRacks(open)
                     .orElse(ExhaustiveFit.ANY_RACKS);
-            report(Check.STARTS_KEEP_DOMAIN_WAIT, step.racks() <= fewest, () -> "waits for " + fewest + " racks");
+            report(
+                    Check.STARTS_KEEP_DOMAIN_WAIT,
+                    step.racks() <= fewest
+                            || excuses.test(
+                                    Corner.GROUPS_NEED_EXACT_COMBINATION,
+                                    new Waiter(model, gang).needsExactCombination(fewest)),
+                    () -> "waits for " + fewest + " racks");
         }
     }
 

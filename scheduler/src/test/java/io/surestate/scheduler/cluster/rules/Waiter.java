@@ -23,13 +23,13 @@ record Waiter(Model model, Gang gang) {
         return fit.fitsIfEmpty(open) ? fit.eligibleNodes() & open : 0;
     }
 
-    /** Returns whether it lies in {@link Corner#GROUPS_NEED_EXACT_COMBINATION} even on the empty nodes. */
-    boolean needsExactCombination() {
+    /** Returns whether it lies in {@link Corner#GROUPS_NEED_EXACT_COMBINATION} even on the empty nodes of so many racks. */
+    boolean needsExactCombination(int racks) {
         List<Victim> all = model.gangs.stream()
                 .filter(other -> !other.held().isEmpty())
                 .map(other -> new Victim(other, Victim.Kind.WHOLE, other.held()))
                 .toList();
-        return Trial.on(model, Taker.start(gang), usableNodes()).hasDeadEnd(all, 0);
+        return Trial.on(model, Taker.start(gang), usableNodes()).onRacks(racks).hasDeadEnd(all, 0);
     }
 
     boolean couldEverStart() {
