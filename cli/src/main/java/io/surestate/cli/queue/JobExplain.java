@@ -9,6 +9,7 @@ import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.output.Ages;
+import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import picocli.CommandLine.Command;
@@ -38,6 +39,7 @@ public final class JobExplain extends ClusterCommand {
                 ExplainJobRequest.newBuilder()
                         .setTenant(session.tenant())
                         .setJob(job)
+                        .setAllowPartial(output.format() == OutputFormat.TABLE)
                         .build());
         printer(output)
                 .one(Resource.of(reply.getName(), reply), () -> ExplanationView.show(reply, Ages.of(session.status())));

@@ -227,6 +227,7 @@ public final class JobLookup {
             return session.call(
                             SchedulingGrpc.getExplainJobMethod(),
                             ExplainJobRequest.newBuilder()
+                                    .setAllowPartial(true)
                                     .setTenant(job.getTenant())
                                     .setJob(job.getUid())
                                     .build())

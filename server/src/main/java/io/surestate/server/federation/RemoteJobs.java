@@ -69,14 +69,16 @@ public record RemoteJobs(RegionChannels regions) {
      *
      * @param known what this region can say by itself
      */
-    public CompletableFuture<JobExplanation> explain(Job job, String known) {
+    public CompletableFuture<JobExplanation> explain(Job job, String known, boolean allowPartial) {
         JobRouting routing = job.getStatus().getRouting();
         if (routing.getJobUid().isEmpty() || routing.getRestored()) {
             return CompletableFuture.completedFuture(
                     JobExplanation.newBuilder().setReason(known).build());
         }
-        ExplainJobRequest request =
-                ExplainJobRequest.newBuilder().setJob(routing.getJobUid()).build();
+        ExplainJobRequest request = ExplainJobRequest.newBuilder()
+                .setJob(routing.getJobUid())
+                .setAllowPartial(allowPartial)
+                .build();
         return regions.unary(routing.getRegion(), SchedulingGrpc.getExplainJobMethod(), request, READ_LIMIT)
                 .handle((copy, failure) -> copy == null
                         ? JobExplanation.newBuilder()

@@ -92,7 +92,10 @@ record Submission(Job job, boolean defaultMemory) {
         try {
             ExplainJobResponse reply = session.call(
                     SchedulingGrpc.getExplainJobMethod(),
-                    ExplainJobRequest.newBuilder().setDraft(job).build());
+                    ExplainJobRequest.newBuilder()
+                            .setDraft(job)
+                            .setAllowPartial(true)
+                            .build());
             context.err().print("\n" + ExplanationView.show(reply, Ages.of(session.status())));
         } catch (SurestateException refused) {
             if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED) {

@@ -70,9 +70,14 @@ public final class QueueQueries {
     CompletableFuture<GetQueueResponse> queue(StateView view, GetQueueRequest request) {
         SharedForecast source = request.getLimit() == 0 ? withoutStarts : forecast;
         return query(
-                request.getAllowPartial() ? source.get(view.state()) : source.getPresent(view.state()),
+                read(source, view, request.getAllowPartial()),
                 lists,
                 shared -> new QueueListing(scheduling, threads, shared, view.state(), request).list());
+    }
+
+    private static CompletableFuture<SharedForecast.Answer> read(
+            SharedForecast source, StateView view, boolean allowPartial) {
+        return allowPartial ? source.get(view.state()) : source.getPresent(view.state());
     }
 
     /** Sums up the domains on the calling thread. A very long list of them is cut. */
@@ -96,16 +101,16 @@ public final class QueueQueries {
     }
 
     /** An array is explained by its first pending element, or else by its next one. */
-    public CompletableFuture<JobExplanation> explain(StateView view, Job job) {
+    public CompletableFuture<JobExplanation> explain(StateView view, Job job, boolean allowPartial) {
         if (RegionWaits.isGatedByRegion(job)) {
-            return explainRouted(view, job);
+            return explainRouted(view, job, allowPartial);
         }
         if (job.getStatus().hasArray() && view.state().job(job.getUid()).isPresent() && !JobGates.isGated(job)) {
             return view.state().elements(job).stream()
                     .map(JobEntry::job)
                     .filter(element -> element.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING)
                     .findFirst()
-                    .map(element -> explain(view, element))
+                    .map(element -> explain(view, element, allowPartial))
                     .orElseGet(() -> CompletableFuture.completedFuture(JobExplanation.newBuilder()
                             .setReason(
                                     job.getStatus().getArray().getQueued().isEmpty()
@@ -120,16 +125,29 @@ public final class QueueQueries {
                     .build());
         }
         return Explainer.explainStarted(job)
+                .map(started -> withGrowth(view, job, started))
                 .or(() -> explainSetAside(job))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> query(
-                        forecast.get(view.state()),
+                        read(forecast, view, allowPartial),
                         explanations,
                         shared -> withAge(
                                 NodeWaitEstimates.addTo(
                                         shared.forecast().explain(view.state(), job),
                                         scheduling.nodeWait(job.getUid())),
                                 shared)));
+    }
+
+    /** Adds why a running gang does not get the tasks or spares that it lacks. */
+    private JobExplanation withGrowth(StateView view, Job job, JobExplanation started) {
+        return view.state()
+                .job(job.getUid())
+                .filter(JobEntry::wantsMore)
+                .flatMap(any -> scheduling.reason(view, job))
+                .map(reason -> started.toBuilder()
+                        .setReason(started.getReason() + "; " + reason)
+                        .build())
+                .orElse(started);
     }
 
     /** A trial of such a job would fail as its pass did, or else promise a start that the scheduler does not try. */
@@ -146,17 +164,17 @@ public final class QueueQueries {
         return explanation.toBuilder().setForecastAgeMillis(shared.ageMillis()).build();
     }
 
-    private CompletableFuture<JobExplanation> explainRouted(StateView view, Job job) {
+    private CompletableFuture<JobExplanation> explainRouted(StateView view, Job job, boolean allowPartial) {
         boolean waits = job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
         String known = GateReason.of(view.state(), job).filter(reason -> waits).orElse("nothing: it does not wait");
         return waits
-                ? remote.explain(job, known)
+                ? remote.explain(job, known, allowPartial)
                 : CompletableFuture.completedFuture(
                         JobExplanation.newBuilder().setReason(known).build());
     }
 
     /** Explains a job that is not submitted, or one element if it is an array. Dependencies on jobs that have finished count as satisfied. */
-    public CompletableFuture<JobExplanation> explainDraft(StateView view, Job admitted) {
+    public CompletableFuture<JobExplanation> explainDraft(StateView view, Job admitted, boolean allowPartial) {
         Job.Builder draft = admitted.toBuilder().setUid(DRAFT_UID);
         List<Dependency> open = Dependency.listOf(admitted.getSpec().getDependencies()).stream()
                 .filter(one -> view.state()
@@ -170,7 +188,8 @@ public final class QueueQueries {
                 .clearRegions()
                 .setDependencies(Dependency.replacing(admitted.getSpec().getDependencies(), open));
         Job job = draft.build();
-        return query(forecast.get(view.state()), explanations, shared -> withAge(explainDraft(shared, job), shared));
+        return query(
+                read(forecast, view, allowPartial), explanations, shared -> withAge(explainDraft(shared, job), shared));
     }
 
     private static JobExplanation explainDraft(SharedForecast.Answer shared, Job draft) {

@@ -27,7 +27,7 @@ final class QueueRoutes {
                                 "GET /v1/jobs/{job}/explanation",
                                 SchedulingGrpc.getExplainJobMethod(),
                                 "Explain why a job waits")
-                        .bind("job", "tenant"),
+                        .bind("job", "tenant", "allow_partial"),
                 new Route<>(
                         "GET /v1/topology",
                         SchedulingGrpc.getGetTopologyMethod(),

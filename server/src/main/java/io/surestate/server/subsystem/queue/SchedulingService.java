@@ -303,7 +303,9 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                         ? draft(view.state(), request.getDraft(), scope.tenant())
                         : scope.require(view, request.getJob());
                 boolean whole = scope.visibility().hasAccessTo(job.getPrincipal());
-                return (request.hasDraft() ? queries.explainDraft(view, job) : queries.explain(view, job))
+                return (request.hasDraft()
+                                ? queries.explainDraft(view, job, request.getAllowPartial())
+                                : queries.explain(view, job, request.getAllowPartial()))
                         .thenApply(explanation -> explained(job, whole)
                                 .setExplanation(explanation)
                                 .setRevision(view.revision())

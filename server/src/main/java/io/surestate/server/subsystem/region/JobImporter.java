@@ -55,8 +55,8 @@ public record JobImporter(
                 throw Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, "has no nodes");
             }
             CompletableFuture<JobExplanation> explained = request.hasJob()
-                    ? queue.explainDraft(view, draft(view, origin, request.getJob()))
-                    : queue.explain(view, waiting(view, origin, request.getJobUid()));
+                    ? queue.explainDraft(view, draft(view, origin, request.getJob()), true)
+                    : queue.explain(view, waiting(view, origin, request.getJobUid()), true);
             return explained.handle((explanation, failure) -> explanation == null
                     ? answer.setRefusal(Router.message(failure)).build()
                     : answer.setWaitMillis(RegionScores.waitMillis(explanation, clock.wallMillis()))

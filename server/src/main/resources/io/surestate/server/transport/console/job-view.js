@@ -56,7 +56,7 @@ export function jobView(context) {
     const shown = job.tasks?.some((task) => task.node || task.state !== 'PENDING') ? job.tasks : [];
     tasks.show(shown.map((task) => ({ ...task, remote, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
     events.show((await list(path`jobs/${job.uid}/events`, 'events', query, signal)).items.reverse());
-    explanation.show(waits(job) ? await get(path`jobs/${job.uid}/explanation`, query, signal) : undefined);
+    explanation.show(waits(job) ? await get(path`jobs/${job.uid}/explanation`, { ...query, allowPartial: true }, signal) : undefined);
   }
 
   poll(POLL_MS, signal, errors, load);

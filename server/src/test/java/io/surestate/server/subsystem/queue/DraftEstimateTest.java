@@ -31,7 +31,7 @@ class DraftEstimateTest extends QueueFixture {
 
     private JobExplanation estimate() {
         return answer(queries.explainDraft(
-                cluster.view(), JobAdmission.admit(LoneServer.job("draft", 1, 1_000), "default", "anonymous")));
+                cluster.view(), JobAdmission.admit(LoneServer.job("draft", 1, 1_000), "default", "anonymous"), false));
     }
 
     @Test

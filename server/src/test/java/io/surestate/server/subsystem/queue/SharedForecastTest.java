@@ -56,7 +56,7 @@ class SharedForecastTest extends QueueFixture {
     }
 
     private CompletableFuture<JobExplanation> explain(String name) {
-        return queries.explain(cluster.view(), cluster.job(name));
+        return queries.explain(cluster.view(), cluster.job(name), true);
     }
 
     private static List<String> names(GetQueueResponse queue) {
@@ -250,7 +250,8 @@ class SharedForecastTest extends QueueFixture {
         JobExplanation urgent = explain("urgent").getNow(JobExplanation.getDefaultInstance());
         JobExplanation huge = explain("huge").join();
         JobExplanation after = explain("after").join();
-        JobExplanation drafted = queries.explainDraft(cluster.view(), draft).join();
+        JobExplanation drafted =
+                queries.explainDraft(cluster.view(), draft, true).join();
 
         assertThat(urgent.getForecastAgeMillis()).isEqualTo(1_000);
         assertThat(urgent.getPosition()).isEqualTo(1);
@@ -260,6 +261,29 @@ class SharedForecastTest extends QueueFixture {
         assertThat(after.getReason()).contains("urgent");
         assertThat(after.getExpectedStartMillis()).isZero();
         assertThat(drafted.getPosition()).isEqualTo(2);
+    }
+
+    @Test
+    void anExplanationIsOfThePresentUnlessAnOlderOneIsAllowed() {
+        makeForecastsSlow();
+        submit("urgent", 2, 5);
+
+        JobExplanation first = answer(queries.explain(cluster.view(), cluster.job("first"), false));
+
+        assertThat(first.getForecastAgeMillis()).isZero();
+        assertThat(first.getPosition()).isEqualTo(2);
+    }
+
+    @Test
+    void aRunningGangIsToldWhyItDoesNotGrow() {
+        cluster.node("n2", 1);
+        cluster.submit(
+                "elastic",
+                spec -> spec.setPriority(5).getGroupsBuilder(0).setCount(2).setMinCount(1));
+
+        assertThat(answer(explain("elastic")).getReason())
+                .startsWith("nothing: it is RUNNING; more tasks: nothing fits");
+        assertThat(answer(explain("running")).getReason()).isEqualTo("nothing: it is RUNNING");
     }
 
     @Test
