@@ -92,9 +92,11 @@ final class PassReservations {
         return made.isEmpty() || !closed.intersects(requests.nodes(tracker));
     }
 
-    /** Returns whether the pass has neither tried to reserve for this job, nor found another head of its part. */
+    /** Returns whether the pass has not tried to reserve for this job, and found neither a class limit in its way nor another head of its part. */
     boolean isUndecided(PendingJobs.Entry entry) {
-        return !tried.contains(entry.job().getUid()) && mayReserve(entry.requests());
+        return !tried.contains(entry.job().getUid())
+                && entry.limited().violation().isEmpty()
+                && mayReserve(entry.requests());
     }
 
     /** Returns whether these jobs are behind a head, and share no node with a job that may still become one. */

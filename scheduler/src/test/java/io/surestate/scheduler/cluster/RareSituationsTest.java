@@ -186,6 +186,22 @@ class RareSituationsTest extends RackFixture {
     }
 
     @Test
+    void aReservationEndsWhenAWindowIsTooNearForItsJob() {
+        cluster.nodes(2, "a", 4);
+        cluster.run(job("t", "endless", 1, 4, 0));
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("maintenance")
+                .addAllNodes(cluster.nodesOf("endless"))
+                .setStartMillis(TestCluster.START + 2 * HOUR)
+                .setDurationMillis(HOUR));
+        cluster.run(job("t", "head", 2, 4, HOUR));
+        cluster.pass(10 * MINUTE);
+        cluster.run(job("t", "small", 1, 4, 0));
+        cluster.pass(HOUR);
+        assertThat(cluster.startOf("small")).isEqualTo(HOUR + 1);
+    }
+
+    @Test
     void aReasonNamesNoNodeThatHasNoneOfTheDevices() {
         cluster.nodes(1, "a", 4).nodes(1, "login", 0);
         cluster.run(job("t", "running", 1, 4, HOUR));

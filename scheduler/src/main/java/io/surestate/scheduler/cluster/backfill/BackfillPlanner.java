@@ -208,6 +208,11 @@ public final class BackfillPlanner {
                         job.requests().key.needs());
     }
 
+    /** Returns when a further window is next closed to the job, or {@link Long#MAX_VALUE}. */
+    long nextClosing(PendingJobs.Entry job, long now) {
+        return tracker.calendar(now).nextClosing(tracker.tree().path(job.job().getTenant()), JobFacts.limit(job.job()));
+    }
+
     private static boolean isClear(BackfillReservation reservation, List<Window> closed) {
         return reservation.reserved().nodes().stream()
                 .noneMatch(node -> closed.stream().anyMatch(window -> window.hasNode(node)));

@@ -42,7 +42,7 @@ public final class HeadReservations {
      *
      * @param nodes those that its job could ever use
      * @param draining the open-ended reservation that it is or contains
-     * @param validUntil the first predicted end on which it relies
+     * @param validUntil the first predicted end on which it relies, or the time from which a further window is closed to its job
      * @param wakeAt when a pass is due, because an end on which it relies should have come
      */
     private record Held(
@@ -140,8 +140,16 @@ public final class HeadReservations {
             BitSet nodes = job.requests().nodes(tracker);
             held.removeIf(one -> one.nodes().intersects(nodes)
                     || tracker.state().job(one.reservation().job().getUid()).isEmpty());
+            long closing = openEnded.isPresent() ? planner.nextClosing(job, now) : Long.MAX_VALUE;
+            wakeAt = Math.min(wakeAt, closing);
             held.add(new Held(
-                    found.get(), nodes, openEnded, tracker.releaseCount(), tentative, timedValidUntil, wakeAt));
+                    found.get(),
+                    nodes,
+                    openEnded,
+                    tracker.releaseCount(),
+                    tentative,
+                    Math.min(timedValidUntil, closing),
+                    wakeAt));
         }
         return found;
     }

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.preemption;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -199,12 +200,21 @@ final class ClaimSearch {
         return Stream.concat(covered.stream(), fallback.stream()).distinct().toList();
     }
 
-    /** Counts the tasks of the first slice among these, or one task. */
+    /** Counts those of the tasks that belong to the same slice as the first. A spare, and a task without a slice, join alone. */
     private int firstPart(List<Placement> tasks) {
         return claimant.job().getSpec().getGroupsList().stream()
                 .filter(group ->
                         !tasks.isEmpty() && group.getName().equals(tasks.get(0).getGroup()))
-                .mapToInt(group -> Math.max(1, group.getTopology().getSliceTasks()))
+                .mapToInt(group -> {
+                    int first = tasks.get(0).getIndex();
+                    int size = GroupSize.isSpare(group, first)
+                            ? 1
+                            : Math.max(1, group.getTopology().getSliceTasks());
+                    return (int) tasks.stream()
+                            .filter(task ->
+                                    task.getGroup().equals(group.getName()) && task.getIndex() / size == first / size)
+                            .count();
+                })
                 .sum();
     }
 }

@@ -61,6 +61,14 @@ final class FailedClaims {
         byClaimant.put(claimant, new Failure(tracker.releaseCount(), priority, limit));
     }
 
+    /** Lets a claimant's present failure, if it has one, count for others that may use no more than it. */
+    void share(Object claimant, Object others) {
+        Failure failure = byClaimant.get(claimant);
+        if (failure != null && failure.atRelease() == tracker.releaseCount()) {
+            byClaimant.put(others, failure);
+        }
+    }
+
     /** Records a failure that cost no search. */
     void hasNoRights(Object claimant, int priority) {
         byClaimant.put(claimant, new Failure(tracker.releaseCount(), priority, 0));

@@ -36,7 +36,7 @@ record Preemption(PreemptionRights rights, VictimSet victims, GangPlacement plac
                 .filter(gang -> !other.victims.of(gang).containsAll(victims.of(gang)))
                 .toList();
         return other.victims.gangs().stream()
-                .filter(gang -> !victims.gangs().contains(gang))
+                .filter(gang -> !victims.gangs().contains(gang) && other.victims.kindOf(gang) == victims.kind())
                 .anyMatch(spared -> further.stream()
                         .allMatch(gang -> gang.priority < spared.priority
                                 && gang.job.getTenant().equals(spared.job.getTenant())));

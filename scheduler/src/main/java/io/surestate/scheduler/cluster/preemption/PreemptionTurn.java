@@ -49,7 +49,7 @@ final class PreemptionTurn implements QueueVisitor {
     private final Set<String> uids = new LinkedHashSet<>();
     private final List<PlannedGang> started = new ArrayList<>();
 
-    /** Holds, by uid, the jobs for which something is reserved. They may use more than others of their class, so they fail by themselves. */
+    /** Holds, by uid, the jobs for which something is reserved. They may use more than others of their class, whose failures say nothing about them. */
     private final Map<String, PendingJobs.Entry> holders = new LinkedHashMap<>();
 
     private Optional<PreemptionPlan> plan = Optional.empty();
@@ -153,6 +153,9 @@ final class PreemptionTurn implements QueueVisitor {
                 () -> Claimant.starting(tracker, entry).runningFor(job.predicted()),
                 entry.requests().request(tracker),
                 any -> true);
+        if (gang.isEmpty() && holders.containsKey(entry.job().getUid())) {
+            failed.share(key(entry), entry.limited());
+        }
         gang.ifPresent(placed -> {
             started.add(new PlannedGang(job, placed));
             shares.charge(entry.accounts(), tracker.measure(placed));

@@ -43,7 +43,10 @@ record HarmRule(Findings findings, Model model, Step step) {
                 return;
             }
         }
-        Predicate<Gang> gangs = other -> other.running() && (reclaim.isEmpty() || foreign.test(other));
+        // The step itself can show that borrowers suffice, on quota that the trial does not take for certain.
+        boolean reclaims = reclaim.isPresent()
+                || reclaiming.level(victims) <= step.room(model).level(Held.sum(step.placed()));
+        Predicate<Gang> gangs = other -> other.running() && (!reclaims || foreign.test(other));
         boolean near = taker.amounts().gpus() > 0 || taker.slots().stream().allMatch(Slot::isSliced);
         if (near && taker.kind() == Taker.Kind.START && taker.slots().size() > 1) {
             int racks = Integer.bitCount(Held.racks(step.placed().stream()
