@@ -109,7 +109,7 @@ final class ClaimSearch {
         return Optional.empty();
     }
 
-    /** The wider rights are compared last, since their search has weighed the victims of the narrower ones. */
+    /** Searches with ever wider rights, and returns the best choice. */
     private Optional<Preemption> byAnyRight(PreemptionPlan plan, Extent extent, Optional<Preemption> reclaimed) {
         Optional<Preemption> borrowing = find(plan, 0, extent);
         if (borrowing.filter(found -> found.victims().gangs().isEmpty()).isPresent()) {
@@ -125,12 +125,26 @@ final class ClaimSearch {
             TenantTree.Member member = ancestry.get(level - 1);
             if (!member.guaranteed().isEmpty() && (choices.isEmpty() || !isBeyond(member))) {
                 find(plan, level, extent).ifPresent(wider -> {
-                    choices.removeIf(wider::supersedes);
+                    choices.removeIf(narrower -> supersedes(plan, wider, narrower));
                     choices.add(wider);
                 });
             }
         }
         return choices.stream().reduce((one, other) -> other.isBetterThan(one) ? other : one);
+    }
+
+    /** Returns whether the search with wider rights had the other's victims to choose, and may have spared them for their priority. */
+    private boolean supersedes(PreemptionPlan plan, Preemption wider, Preemption narrower) {
+        List<Placement> tasks = narrower.placement().getPlacementsList();
+        return wider.isLike(narrower)
+                && wider.rights().level() >= narrower.rights().level()
+                && !narrower.victims().gangs().stream().allMatch(plan::hasLowestPriority)
+                && wider.rights()
+                                .covered(
+                                        tasks,
+                                        trials(plan, wider.rights(), claimant)
+                                                .usageWithout(narrower.victims().all()))
+                        == tasks.size();
     }
 
     /** Such a tenant would have to stop more than the job needs in order to have it within the guarantee. */

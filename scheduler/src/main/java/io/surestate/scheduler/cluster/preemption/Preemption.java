@@ -22,12 +22,11 @@ record Preemption(PreemptionRights rights, VictimSet victims, GangPlacement plac
                 : sparesPriority(other);
     }
 
-    /** Returns whether it answers the same request at the same level as one with narrower rights, whose victims its search has weighed. */
-    boolean supersedes(Preemption narrower) {
-        return rights.level() == narrower.rights.level()
-                && domainsMax == narrower.domainsMax
-                && victims.kind() == narrower.victims.kind()
-                && placement.getPlacementsCount() == narrower.placement.getPlacementsCount();
+    /** Returns whether another one gives the claimant as much, on as few domains, and by the same kind of victims. */
+    boolean isLike(Preemption other) {
+        return domainsMax == other.domainsMax
+                && victims.kind() == other.victims.kind()
+                && placement.getPlacementsCount() == other.placement.getPlacementsCount();
     }
 
     /** Returns whether it spares one of the other's gangs, and takes in its place only jobs of that tenant with a lower priority. */
