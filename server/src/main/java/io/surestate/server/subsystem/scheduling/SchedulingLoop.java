@@ -116,14 +116,16 @@ public final class SchedulingLoop implements Controller {
             return setAside;
         }
         Optional<JobEntry> growing = view.state().job(job.getUid()).filter(JobEntry::wantsMore);
+        String lacking = growing.map(entry -> entry.wantsTasks() ? "more tasks: " : "spares: ")
+                .orElse("");
+        if (!JobFacts.isOwn(job)) {
+            return Optional.of(lacking + "a plan of scheduler " + job.getSpec().getScheduler());
+        }
         if (growing.isPresent()) {
-            return Optional.of((growing.get().wantsTasks() ? "more tasks" : "spares") + ": "
+            return Optional.of(lacking
                     + published()
                             .flatMap(queue -> queue.waits().growthObstacle(job.getUid()))
                             .orElse(NO_MORE));
-        }
-        if (!JobFacts.isOwn(job)) {
-            return Optional.of("a plan of scheduler " + job.getSpec().getScheduler());
         }
         Optional<String> queued = queuedReason(job.getUid());
         return nodeWait(job.getUid())

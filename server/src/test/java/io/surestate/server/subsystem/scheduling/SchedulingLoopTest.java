@@ -210,6 +210,35 @@ class SchedulingLoopTest {
     }
 
     @Test
+    void aGangOfAnotherSchedulerWaitsForThatOneToGrow() {
+        server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 4));
+        Job.Builder job = elastic("foreign", 1, 3).toBuilder();
+        job.getSpecBuilder().setScheduler("own");
+        server.submit(job.build());
+        server.advance(100);
+        Job queued = server.state().liveJob("default", "foreign").orElseThrow().job();
+        Envelope.Builder plan = Envelope.newBuilder();
+        plan.getCommitPlanBuilder()
+                .getPlanBuilder()
+                .setScheduler("own")
+                .addGangsBuilder()
+                .setJobUid(queued.getUid())
+                .setGeneration(queued.getGeneration())
+                .setAttempt(queued.getStatus().getAttempt())
+                .addPlacementsBuilder()
+                .setGroup(queued.getSpec().getGroups(0).getName())
+                .setNode("n1")
+                .setNodeEpoch(server.node("n1").getStatus().getEpoch())
+                .getClaimBuilder()
+                .addCoresBuilder()
+                .setMilli(1_000);
+        var unused = server.core().commit().submit(plan.build());
+        server.advance(100);
+
+        assertThat(reason(queued.getUid())).contains("more tasks: a plan of scheduler own");
+    }
+
+    @Test
     void capacityIsReservedElsewhereOnceTheDiskOfANodeIsFull() {
         NoAgent agent = new NoAgent();
         server.core().agents().hello(agent, LoneServer.hello("n1", "i", 4));
