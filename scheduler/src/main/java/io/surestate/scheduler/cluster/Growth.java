@@ -23,6 +23,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.PendingJob;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -140,6 +141,7 @@ final class Growth {
                 .toList();
     }
 
+    /** Returns the gangs of this turn. At each priority, those within a guarantee go first, and then the oldest. */
     private List<JobEntry> next(long now) {
         ClusterState state = tracker.state();
         wakeAt = Long.MAX_VALUE;
@@ -170,7 +172,12 @@ final class Growth {
         }
         cursor = part.size() < GANGS_PER_TURN ? Optional.empty() : Optional.of(part.get(part.size() - 1));
         wakeAt = cursor.isPresent() ? now : wakeAt;
-        return part.stream().map(next -> state.job(next.uid()).orElseThrow()).toList();
+        return part.stream()
+                .map(next -> state.job(next.uid()).orElseThrow())
+                .sorted(Comparator.comparing(
+                                (JobEntry entry) -> -entry.job().getSpec().getPriority())
+                        .thenComparing(entry -> !Claimant.mayGrowWithinGuarantee(tracker, entry.job())))
+                .toList();
     }
 
     private Job job(PendingJob next) {

@@ -41,6 +41,7 @@ final class SchedulingPass implements Capacity {
     private final PassParts parts;
     private final UsageTracker tracker;
     private final long now;
+    private final boolean yields;
     private final FairShare shares;
     /** Holds the tenants' usage, including this pass's placements and reserved quota. */
     private final TenantUsage quota;
@@ -61,8 +62,11 @@ final class SchedulingPass implements Capacity {
     private int placements;
     private boolean full;
     private boolean backfills;
+    private boolean yielded;
 
-    SchedulingPass(PassParts parts, ReservationCalendar calendar, NodeSignals signals) {
+    /** @param yields whether the pass ends before a borrower whose minimum run time could delay a guarantee */
+    SchedulingPass(PassParts parts, ReservationCalendar calendar, NodeSignals signals, boolean yields) {
+        this.yields = yields;
         this.parts = parts;
         this.tracker = parts.tracker();
         this.now = calendar.now();
@@ -93,6 +97,11 @@ final class SchedulingPass implements Capacity {
     /** Returns whether the pass ended early, because its plan must be committed first. */
     boolean isFull() {
         return full;
+    }
+
+    /** Returns whether it ended before such a borrower. */
+    boolean hasYielded() {
+        return yielded;
     }
 
     @Override
@@ -184,7 +193,11 @@ final class SchedulingPass implements Capacity {
             parts.budget().skipped();
         }
         found = !full && withinBudget ? search.search(entry, job, now) : Optional.empty();
-        if (found.isPresent() && !isCurrent(entry.job())) {
+        if (found.isPresent() && yields && isProtectedBorrower(entry)) {
+            yielded = true;
+            full = true;
+        }
+        if (found.isPresent() && (yielded || !isCurrent(entry.job()))) {
             parts.scheduler().undo();
             found = Optional.empty();
         }
@@ -192,6 +205,15 @@ final class SchedulingPass implements Capacity {
             open.remove(requests);
         }
         return found.isPresent();
+    }
+
+    private boolean isProtectedBorrower(PendingJobs.Entry entry) {
+        Job job = entry.job();
+        return tracker.rules().minRunMillis(job) > 0
+                && quota.levelsWithRoom(job.getTenant(), entry.requests().request(tracker))
+                        .isEmpty()
+                && tracker.tree().created().stream()
+                        .anyMatch(member -> !member.guaranteed().isEmpty());
     }
 
     /**

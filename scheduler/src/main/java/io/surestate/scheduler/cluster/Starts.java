@@ -43,6 +43,7 @@ final class Starts {
     private Optional<WaitRecords.Searches> searches = Optional.empty();
     private long passes;
     private boolean changed;
+    private boolean yielded;
     private long passedAtRelease = -1;
     private long wakeAt = Long.MAX_VALUE;
     private long recheckAt = Long.MAX_VALUE;
@@ -92,8 +93,23 @@ final class Starts {
     }
 
     List<GangPlacement> start(Phase.Input input) {
-        SchedulingPass pass = new SchedulingPass(parts, input.calendar(), input.signals());
+        return start(input, false);
+    }
+
+    /** Works like {@link #start}, but ends before a borrower with a minimum run time, whose nodes no guarantee could reclaim at once. */
+    List<GangPlacement> startUntilProtectedBorrower(Phase.Input input) {
+        return start(input, true);
+    }
+
+    /** Returns whether the last pass has ended before such a borrower. */
+    boolean hasYielded() {
+        return yielded;
+    }
+
+    private List<GangPlacement> start(Phase.Input input, boolean yields) {
+        SchedulingPass pass = new SchedulingPass(parts, input.calendar(), input.signals(), yields);
         uncommitted = pass.run();
+        yielded = pass.hasYielded();
         passes++;
         searches = Optional.empty();
         PassReservations reserved = pass.reservations();
@@ -107,7 +123,7 @@ final class Starts {
         if (hasTimers && !reserved.isEmpty() && parts.pending().size() > 1) {
             wakeAt = Math.min(wakeAt, input.calendar().now() + REORDER_MILLIS);
         }
-        return uncommitted.isEmpty()
+        return uncommitted.isEmpty() && !yielded
                 ? cordoned.place(openNodes(input.calendar()), input.signals())
                 : parts.pending().dequeue(uncommitted);
     }

@@ -45,6 +45,10 @@ abstract class RackFixture {
         cluster.pass(1);
     }
 
+    void guarantee(String tenant, int gpus) {
+        cluster.tenant(tenant, update -> update.setGuaranteed(TestCluster.devices("gpu", gpus)));
+    }
+
     void finish(String... names) {
         Stream.of(names)
                 .forEach(name -> cluster.cluster.finish(cluster.live(name).getUid()));
@@ -57,6 +61,11 @@ abstract class RackFixture {
 
     static Job.Builder gang(int nodes) {
         return TestCluster.job("t", "gang", nodes, 4, 0);
+    }
+
+    static Job.Builder elastic(int least, Job.Builder job) {
+        group(job).setMinCount(least);
+        return job;
     }
 
     static Job.Builder sliced(Job.Builder job, int slice) {

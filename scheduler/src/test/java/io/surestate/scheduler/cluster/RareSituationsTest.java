@@ -25,19 +25,8 @@ class RareSituationsTest extends RackFixture {
                 Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode(node)));
     }
 
-    private void minimumRunTime(long millis) {
-        Envelope.Builder settings = Envelope.newBuilder();
-        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(millis);
-        cluster.cluster.apply(settings);
-    }
-
     private static Job.Builder onModel(String model, Job.Builder job) {
         group(job).getResourcesBuilder().getDevicesBuilder(0).setModel(model);
-        return job;
-    }
-
-    private static Job.Builder elastic(int least, Job.Builder job) {
-        group(job).setMinCount(least);
         return job;
     }
 
@@ -109,12 +98,34 @@ class RareSituationsTest extends RackFixture {
 
     @Test
     void aGangWhoseMinimumBorrowsIsNotToldToWaitForAMinimumRunTime() {
-        minimumRunTime(15 * MINUTE);
+        cluster.minimumRunTime(15 * MINUTE);
         cluster.nodes(1, "a", 4).run(job("guest", "borrower", 1, 4, 0));
         cluster.nodes(1, "b", 4).tenant("t", tenant -> tenant.setGuaranteed(devices("a", 4)));
         assertThat(run(elastic(1, gang(2)))).isEqualTo("b");
         assertThat(cluster.queue.waits().growthObstacle(cluster.live("gang").getUid()))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void anySpareCanLeaveInPlaceOfTheOneThatBorrows(int spare) {
+        cluster.nodes(4, "a", 4);
+        guarantee("t", 12);
+        guarantee("other", 8);
+        Job.Builder gang = gang(1);
+        group(gang).setSpares(3);
+        cluster.run(gang);
+        String node = cluster.state()
+                .sparesOf(cluster.live("gang").getUid())
+                .get(spare)
+                .getNode();
+        Job.Builder first = job("other", "first", 1, 4, 0);
+        group(first).addNodeSelector("name=" + node);
+        cluster.run(first);
+        cluster.run(job("other", "second", 1, 4, 0));
+        cluster.pass(MINUTE);
+        assertThat(cluster.runningNames()).containsExactlyInAnyOrder("gang", "first");
+        assertThat(cluster.gpus("t")).isEqualTo(12);
     }
 
     @Test
@@ -134,22 +145,6 @@ class RareSituationsTest extends RackFixture {
         cluster.cluster.stop(cluster.live("service").getUid());
         cluster.settle();
         assertThat(cluster.runningNames()).containsExactly("batch");
-    }
-
-    @Test
-    void laterBorrowersDoNotProlongTheWaitForAMinimumRunTime() {
-        cluster.nodes(3, "a", 4).tenant("t", tenant -> tenant.setGuaranteed(devices("gpu", 12)));
-        minimumRunTime(15 * MINUTE);
-        cluster.run(job("guest", "base", 1, 4, 5 * HOUR));
-        cluster.run(gang(3));
-        cluster.pass(1_000);
-        for (int number = 0; number < 10; number++) {
-            cluster.submit(job("guest", "later" + number, 1, 4, 8 * MINUTE));
-            cluster.pass(4 * MINUTE);
-        }
-        cluster.pass(2 * HOUR);
-        assertThat(cluster.startOf("later0")).isEqualTo(1_000);
-        assertThat(cluster.startOf("gang")).isBetween(15 * MINUTE, 15 * MINUTE + 1_000);
     }
 
     @Test

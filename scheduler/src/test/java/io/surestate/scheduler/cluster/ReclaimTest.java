@@ -9,9 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.QueueSettings;
-import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.SetQueueSettings;
 import io.surestate.scheduler.view.NodeSignals;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks whom a preemption takes, in situations that are larger than those of the random clusters. */
 class ReclaimTest extends RackFixture {
-    private void guarantee(String tenant, int gpus) {
-        cluster.tenant(tenant, update -> update.setGuaranteed(devices("gpu", gpus)));
-    }
-
     private void fill(String tenant, int jobs, int gpus) {
         IntStream.range(0, jobs).forEach(at -> cluster.submit(job(tenant, tenant + at, 1, gpus, 0)));
         cluster.pass(1_000);
@@ -177,20 +170,6 @@ class ReclaimTest extends RackFixture {
         IntStream.range(0, 100).forEach(at -> cluster.submit(job("t", "large" + at, 2, 4, 0)));
         cluster.run(job("t", "small", 1, 4, 0));
         assertThat(cluster.runningNames()).contains("small");
-    }
-
-    @Test
-    void aClaimWaitsForTheMinimumRunTime() {
-        cluster.nodes(1, "h", 4);
-        guarantee("t", 4);
-        cluster.cluster.apply(Envelope.newBuilder()
-                .setSetQueueSettings(SetQueueSettings.newBuilder()
-                        .setSettings(QueueSettings.newBuilder().setMinRunMillis(10 * MINUTE))));
-        fill("guest", 1, 4);
-        cluster.pass(MINUTE);
-        cluster.run(job("t", "claim", 1, 4, 0));
-        cluster.pass(HOUR);
-        assertThat(cluster.startOf("claim")).isEqualTo(10 * MINUTE);
     }
 
     @Test

@@ -179,6 +179,12 @@ public final class TestCluster {
                         .setSettings(QueueSettings.newBuilder().setStarvationLimitMillis(millis))));
     }
 
+    public void minimumRunTime(long millis) {
+        Envelope.Builder settings = Envelope.newBuilder();
+        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(millis);
+        cluster.apply(settings);
+    }
+
     /** Returns a job of one group; a limit of 0 means none. */
     public static Job.Builder job(String tenant, String name, int tasks, int gpus, long limit) {
         Job.Builder job = Job.newBuilder().setName(name).setTenant(tenant).setPrincipal(Roles.ANONYMOUS);

@@ -156,9 +156,7 @@ class TrueReasonsTest {
     void expectsTheStartWhenEnoughBorrowersHaveHadTheirMinimumRunTime() {
         cluster.nodes(3, "h", 8);
         guarantee("t", devices("gpu", 16));
-        Envelope.Builder settings = Envelope.newBuilder();
-        settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(HOUR);
-        cluster.cluster.apply(settings);
+        cluster.minimumRunTime(HOUR);
         for (int borrower = 0; borrower < 3; borrower++) {
             cluster.run(job("other", "b" + borrower, 1, 8, 0));
             cluster.pass(10 * MINUTE);
@@ -176,6 +174,18 @@ class TrueReasonsTest {
         assertThat(why.getExpectedStartMillis())
                 .isEqualTo(START + 70 * MINUTE)
                 .isEqualTo(START + cluster.startOf("waits"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "3600000"})
+    void namesAnElasticGangThatHasBorrowedTooLittle(long minimumRunTime) {
+        cluster.nodes(4, "h", 8).minimumRunTime(minimumRunTime);
+        guarantee("other", devices("gpu", 16));
+        guarantee("t", devices("gpu", 24));
+        cluster.run(with(job("other", "elastic", 4, 8, 0), group -> group.setMinCount(1)));
+
+        assertThat(runAndExplain(job("t", "waits", 3, 8, 0)).getReason())
+                .endsWith("jobs that it may not preempt run on the nodes that it needs, such as job elastic");
     }
 
     @Test

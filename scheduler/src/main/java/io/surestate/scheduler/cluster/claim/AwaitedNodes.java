@@ -86,17 +86,18 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
 
     private static boolean lacksResources(PendingJobs.Entry entry, OpenNodes open) {
         SearchFailure failure = entry.requests().lastFailure;
-        return entry.limited().violation().isEmpty()
-                && failure != null
-                && (failure.is(WaitCode.WAIT_CODE_RESOURCES) || (failure.countsJobsAhead() && hasQuota(entry, open)));
+        Predicate<SearchFailure> byLaterJobs = exceeded -> exceeded.countsJobsAhead() && hasQuota(entry, open);
+        return failure != null
+                && entry.limited().failure().stream().allMatch(byLaterJobs)
+                && (failure.is(WaitCode.WAIT_CODE_RESOURCES) || byLaterJobs.test(failure));
     }
 
-    /** Backfill tries a job again, and then also counts the quota that is reserved for jobs behind it. */
+    /** Backfill tries a job again, and then also counts the quota and the class limits that are reserved for jobs behind it. */
     private static boolean hasQuota(PendingJobs.Entry entry, OpenNodes open) {
         UsageTracker tracker = open.tracker();
         return open.forPreemptionBy(entry.job(), 0)
                 .withReservedQuota(Claimant.starting(tracker, entry), tracker.usage())
-                .violation(entry.job().getTenant(), entry.requests().request(tracker))
+                .violation(entry.accounts(), entry.requests().request(tracker))
                 .isEmpty();
     }
 }

@@ -1,6 +1,8 @@
 package io.surestate.scheduler.cluster.claim;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
@@ -19,6 +21,7 @@ import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -192,5 +195,20 @@ public record Claimant(
             variants.add(missing.build());
         }
         return gang.withVariants(variants);
+    }
+
+    /** Returns what the job's smallest task takes. */
+    public static Quantities leastTask(UsageTracker tracker, Job job) {
+        return job.getSpec().getGroupsList().stream()
+                .map(group -> tracker.meter().perTask(group.getResources()))
+                .min(Comparator.comparingInt(QuotaMeter::size))
+                .orElse(Quantities.ZERO);
+    }
+
+    /** Returns whether a guarantee has room for that task. */
+    public static boolean mayGrowWithinGuarantee(UsageTracker tracker, Job job) {
+        return !tracker.usage()
+                .levelsWithRoom(job.getTenant(), leastTask(tracker, job))
+                .isEmpty();
     }
 }

@@ -92,13 +92,13 @@ final class ClaimSearch {
         for (int level : levelsWithRoom) {
             PreemptionRights later =
                     new PreemptionRights(tracker, claimant.job(), level, Extent.BORROWERS, Long.MAX_VALUE);
-            Set<String> nodes = trials(
-                            plan, later, claimant.asking(claimant.gang().smallest(), 0))
-                    .fitsWithoutAll(plan.candidates(later))
-                    .stream()
-                    .flatMap(gang -> gang.getPlacementsList().stream())
-                    .map(Placement::getNode)
-                    .collect(Collectors.toCollection(TreeSet::new));
+            VictimTrials trials =
+                    trials(plan, later, claimant.asking(claimant.gang().smallest(), 0));
+            Set<String> nodes = new VictimSearch(plan, later, trials)
+                    .anyPlacement().stream()
+                            .flatMap(gang -> gang.getPlacementsList().stream())
+                            .map(Placement::getNode)
+                            .collect(Collectors.toCollection(TreeSet::new));
             long until = plan.protectedUntil(
                     gang -> later.candidates(gang).anyMatch(one -> VictimTrials.isOn(one, nodes::contains)));
             if (until > now) {

@@ -51,7 +51,7 @@ final class FailedClaims {
             return Long.MAX_VALUE;
         }
         boolean current = failure.atRelease() == tracker.releaseCount();
-        boolean waitsForRound = !current && failures >= FAILURES_MIN / 2;
+        boolean waitsForRound = !current && failures >= failuresMax() / 2;
         unfinished |= waitsForRound;
         return current || waitsForRound ? failure.limit() : Long.MAX_VALUE;
     }
@@ -76,10 +76,12 @@ final class FailedClaims {
 
     /** Returns whether this turn has had all its failures. */
     boolean isSpent() {
-        return failures
-                >= Math.max(
-                        FAILURES_MIN,
-                        NODE_VISITS_MAX / Math.max(1, tracker.nodes().size()));
+        return failures >= failuresMax();
+    }
+
+    private int failuresMax() {
+        return Math.max(
+                FAILURES_MIN, NODE_VISITS_MAX / Math.max(1, tracker.nodes().size()));
     }
 
     /** Returns whether this turn has left claimants untried. */

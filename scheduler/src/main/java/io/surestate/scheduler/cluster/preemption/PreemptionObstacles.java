@@ -108,7 +108,7 @@ public final class PreemptionObstacles {
             List<RunningGang> gangs = running.list(now);
             FutureViews future = future();
             PreemptionPlan plan = new PreemptionPlan(tracker, gangs, future, scheduler, scheduler);
-            if (canPreempt(plan, gangs, now)) {
+            if (canPreempt(plan, now)) {
                 return Optional.empty();
             }
             return minimumRunTime(plan, gangs)
@@ -121,7 +121,7 @@ public final class PreemptionObstacles {
                 return Optional.empty();
             }
             PreemptionPlan plan = new PreemptionPlan(tracker, gangs, future(), scheduler, scheduler);
-            return canPreempt(plan, gangs, now) ? Optional.empty() : minimumRunTime(plan, gangs);
+            return canPreempt(plan, now) ? Optional.empty() : minimumRunTime(plan, gangs);
         }
 
         private FutureViews future() {
@@ -142,11 +142,10 @@ public final class PreemptionObstacles {
                     .toList();
         }
 
-        private boolean canPreempt(PreemptionPlan plan, List<RunningGang> gangs, long time) {
+        private boolean canPreempt(PreemptionPlan plan, long time) {
             return rightsAt(time, plan.reclaimingLevels(claimant, levels)).stream()
-                    .anyMatch(rights -> new VictimTrials(plan, rights, open, claimant)
-                            .fitsWithoutAll(
-                                    gangs.stream().flatMap(rights::candidates).toList())
+                    .anyMatch(rights -> new VictimSearch(plan, rights, new VictimTrials(plan, rights, open, claimant))
+                            .anyPlacement()
                             .isPresent());
         }
 
@@ -157,11 +156,11 @@ public final class PreemptionObstacles {
                     .sorted()
                     .distinct()
                     .toArray();
-            if (ends.length == 0 || !canPreempt(plan, gangs, ends[ends.length - 1])) {
+            if (ends.length == 0 || !canPreempt(plan, ends[ends.length - 1])) {
                 return Optional.empty();
             }
             long until = ends[
-                    Bisection.first(0, ends.length, at -> canPreempt(plan, gangs, ends[at]))
+                    Bisection.first(0, ends.length, at -> canPreempt(plan, ends[at]))
                             .orElse(ends.length - 1)];
             return Optional.of(new Obstacle(
                     "it cannot preempt until " + Instant.ofEpochSecond(until / 1_000)

@@ -91,17 +91,17 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
         boolean young = gang.protectedUntil > now;
         Set<Object> borrowing = borrowedTasks(gang, reach).keySet();
         return gang.victims.stream().filter(one -> switch (one.kind()) {
-            case SPARE -> one.level <= reach || (!young && gang.level <= reach);
+            case SPARE -> gang.level <= reach ? !young || one.level <= reach : borrowing.contains(one.sort());
             case PART -> !young && (gang.level <= reach || borrowing.contains(one.sort()));
             case WHOLE -> !young && gang.level <= reach;
         });
     }
 
-    /** Counts, by {@link Victim#sort}, the tasks of the surplus parts that no guarantee protects from the job. */
+    /** Counts, by {@link Victim#sort}, the spares and the tasks of the surplus parts that no guarantee protects from the job. */
     private static Map<Object, Integer> borrowedTasks(RunningGang gang, int reach) {
         Map<Object, Integer> tasks = new LinkedHashMap<>();
         gang.victims.stream()
-                .filter(one -> one.part.role() == GangParts.Role.SURPLUS && one.level <= reach)
+                .filter(one -> !one.part.isOfMinimum() && one.level <= reach)
                 .forEach(one -> tasks.merge(one.sort(), one.get().size(), Integer::sum));
         return tasks;
     }
@@ -116,15 +116,16 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
                 .allMatch(gang -> isBorrowed(victims, gang, reach(gang)) && leavesGuaranteesFull(victims, gang, usage));
     }
 
-    /** An elastic gang can lose any of its parts, but only as many as it has borrowed. */
+    /** A gang can lose any of its spares and elastic parts, but only as many as it has borrowed. A slice takes its spares along. */
     private static boolean isBorrowed(VictimSet victims, RunningGang gang, int reach) {
         if (gang.level <= reach) {
             return true;
         }
         Map<Object, Integer> left = borrowedTasks(gang, reach);
+        List<GangParts.Part> leaving = gang.withTaken(victims.of(gang));
         return victims.kindOf(gang) != Victim.Kind.WHOLE
                 && Stream.concat(gang.taken.stream(), victims.of(gang).stream())
-                        .filter(one -> one.kind() == Victim.Kind.PART)
+                        .filter(one -> !GangParts.leavesWith(one.part, leaving))
                         .allMatch(one -> left.merge(one.sort(), -one.get().size(), Integer::sum) >= 0);
     }
 

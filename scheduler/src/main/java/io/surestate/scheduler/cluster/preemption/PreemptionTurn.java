@@ -132,7 +132,6 @@ final class PreemptionTurn implements QueueVisitor {
                 && (limited.violation().isPresent() || requests.lastFailure != null);
     }
 
-    /** A job that gets a right only through the victims of this plan waits for the next, since the queue may have skipped it. */
     private boolean mayPreempt(RequestClass requests) {
         return tracker.rules().hasPreemption()
                 || tracker.tree().member(requests.tenant()).tenant().getPreemptLowerPriority()
@@ -180,7 +179,7 @@ final class PreemptionTurn implements QueueVisitor {
             Object key, Claimant claimant, Quantities least, Predicate<Preemption> wanted) {
         Job job = claimant.job();
         int priority = tracker.rules().priority(job);
-        if (failed.skippedFromMillis(key, priority) <= Math.max(0, claimant.millis())) {
+        if (failed.skippedFromMillis(key, priority) <= Math.max(0, claimant.millis()) || gainsGuarantee(job, least)) {
             return Optional.empty();
         }
         ClaimSearch search = new ClaimSearch(open, claimant, least, usage());
@@ -211,6 +210,13 @@ final class PreemptionTurn implements QueueVisitor {
                             : 0);
         }
         return Optional.empty();
+    }
+
+    /** A job that comes within a guarantee only through the victims of this plan waits for the next, since the queue may have skipped it. */
+    private boolean gainsGuarantee(Job job, Quantities least) {
+        return !tracker.usage()
+                .levelsWithRoom(job.getTenant(), least)
+                .containsAll(usage().levelsWithRoom(job.getTenant(), least));
     }
 
     private GangPlacement added(Job job, List<GangPlacement> gangs) {

@@ -1,7 +1,5 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.quota.Quantities;
-import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -15,7 +13,6 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -98,7 +95,11 @@ public final class Preemptor {
                     && turn.acceptsMore()
                     && turn.mayPreempt(job.getTenant())) {
                 turn.offer(
-                        job.getUid(), job, () -> Claimant.replacing(tracker, job, kept), leastTask(job), any -> true);
+                        job.getUid(),
+                        job,
+                        () -> Claimant.replacing(tracker, job, kept),
+                        Claimant.leastTask(tracker, job),
+                        any -> true);
             }
         }
         turn.offerQueue();
@@ -112,9 +113,7 @@ public final class Preemptor {
      */
     public Turn forGrowth(Supplier<OpenNodes> open, List<JobEntry> growing, Predicate<String> delayed) {
         List<JobEntry> owed = growing.stream()
-                .filter(entry -> !tracker.usage()
-                        .levelsWithRoom(entry.job().getTenant(), leastTask(entry.job()))
-                        .isEmpty())
+                .filter(entry -> Claimant.mayGrowWithinGuarantee(tracker, entry.job()))
                 .toList();
         if (owed.isEmpty()) {
             return new Turn(List.of(), false);
@@ -131,18 +130,11 @@ public final class Preemptor {
                                 nodes.domainWait(job).isActive()),
                         job,
                         () -> Claimant.growing(tracker, entry, nodes.calendar().now()),
-                        leastTask(job),
+                        Claimant.leastTask(tracker, job),
                         found -> !found.victims().gangs().isEmpty() || !delayed.test(job.getUid()));
             }
         }
         return new Turn(turn.finish(), failedGrowth.isUnfinished());
-    }
-
-    private Quantities leastTask(Job job) {
-        return job.getSpec().getGroupsList().stream()
-                .map(group -> tracker.meter().perTask(group.getResources()))
-                .min(Comparator.comparingInt(QuotaMeter::size))
-                .orElse(Quantities.ZERO);
     }
 
     private PreemptionTurn turn(OpenNodes open, FailedClaims failed) {

@@ -117,7 +117,8 @@ final class RunningGang {
                 .toList();
     }
 
-    private List<GangParts.Part> withTaken(List<Victim> further) {
+    /** Returns these parts, and those that earlier gangs of the plan take. */
+    List<GangParts.Part> withTaken(List<Victim> further) {
         return Stream.concat(taken.stream(), further.stream())
                 .map(one -> one.part)
                 .toList();

@@ -41,9 +41,9 @@ final class Victim implements Supplier<List<Allocation>> {
         return part.allocations();
     }
 
-    /** Returns what is equal for the parts of a gang that can leave in each other's place: their group and device classes. */
+    /** Returns what is equal for the parts of a gang that can leave in each other's place: their kind, group and device classes. */
     Object sort() {
-        return List.of(part.group(), held.amounts().resources());
+        return List.of(kind, part.group(), held.amounts().resources());
     }
 
     /** Returns the mildest preemption that takes it. */

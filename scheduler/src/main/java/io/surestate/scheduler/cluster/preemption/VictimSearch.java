@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
 import java.util.ArrayDeque;
@@ -74,6 +75,15 @@ final class VictimSearch {
                 victims,
                 trials.fits(victims.all()).orElseThrow(),
                 trials.claimant().gang().domainsMax()));
+    }
+
+    /** Returns a placement that the claimant could get by any victims. It chooses among them only if it may not take them all. */
+    Optional<GangPlacement> anyPlacement() {
+        List<Victim> all = plan.candidates(rights);
+        Optional<GangPlacement> withoutAll = trials.fitsWithoutAll(all);
+        return withoutAll.isEmpty() || rights.allows(new VictimSet(all), trials.usageWithout(all))
+                ? withoutAll
+                : among(all).map(Preemption::placement);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.LinkedHashMap;
@@ -29,11 +28,15 @@ public final class FewestDomains {
         if (shownAtInventory != inventory) {
             shownAtInventory = inventory;
             answers.clear();
-            PlacementView view = PlacementViews.usable(state);
-            severalDomains = view.nodes().stream()
-                    .anyMatch(node -> !node.domains().equals(view.nodes().get(0).domains()));
+            // Nodes that are out of service count, or a drain in one partition could end the waits in another.
+            severalDomains = state.nodes().stream()
+                            .map(entry -> entry.node().getSpec().getDomainsList())
+                            .distinct()
+                            .limit(2)
+                            .count()
+                    > 1;
             if (severalDomains) {
-                scheduler.show(view);
+                scheduler.show(PlacementViews.usable(state));
             }
         }
         return this;

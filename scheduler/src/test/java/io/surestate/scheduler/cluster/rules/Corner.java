@@ -24,6 +24,9 @@ enum Corner {
     /** Elastic groups get their further tasks in the order in which the job lists them. */
     FIRST_ELASTIC_GROUP_GETS_MOST,
 
+    /** In a job whose type does not keep it close, only the groups that ask to be close count towards its domains. */
+    ONLY_CLOSE_GROUPS_WAIT_FOR_DOMAIN,
+
     /** A gang that gives up nodes in order to move preempts nothing. */
     MOVES_PREEMPT_NOTHING,
 

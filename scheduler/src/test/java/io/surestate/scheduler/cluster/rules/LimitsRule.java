@@ -125,11 +125,18 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
             report(
                     Check.STARTS_KEEP_DOMAIN_WAIT,
                     step.racks() <= fewest
+                            || excuses.test(Corner.ONLY_CLOSE_GROUPS_WAIT_FOR_DOMAIN, slicesAloneAreWithin(fewest))
                             || excuses.test(
                                     Corner.GROUPS_NEED_EXACT_COMBINATION,
                                     new Waiter(model, gang).needsExactCombination(fewest)),
                     () -> "waits for " + fewest + " racks");
         }
+    }
+
+    private boolean slicesAloneAreWithin(int racks) {
+        List<Held> sliced =
+                step.placed().stream().filter(held -> held.slot().isSliced()).toList();
+        return taker.amounts().gpus() == 0 && !sliced.isEmpty() && Integer.bitCount(Held.racks(sliced)) <= racks;
     }
 
     private void report(Check check, boolean holds, Supplier<String> problem) {
