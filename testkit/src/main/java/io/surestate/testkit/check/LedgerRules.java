@@ -63,7 +63,7 @@ public final class LedgerRules {
     /** Jobs being stopped; their nominations are for the next attempt. */
     private final Set<String> restarting = new HashSet<>();
 
-    /** Jobs that restart in place and still wait for replacements or their backoff. */
+    /** Jobs that restart in place and still wait for replacements, their backoff, or a move off a coming reservation. */
     private final Set<String> incomplete = new HashSet<>();
 
     private final Set<String> ignoringCordons = new HashSet<>();
@@ -114,7 +114,9 @@ public final class LedgerRules {
             boolean stops = put.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING;
             JobStatus status = put.job().getStatus();
             if (status.hasRestart()
-                    && (status.getRestart().getMissingTasks() > 0 || status.getNotBeforeMillis() != 0)) {
+                    && (status.getRestart().getMissingTasks() > 0
+                            || status.getRestart().getMoveUntilMillis() != 0
+                            || status.getNotBeforeMillis() != 0)) {
                 incomplete.add(put.job().getUid());
             } else {
                 incomplete.remove(put.job().getUid());
