@@ -159,9 +159,13 @@ public final class ClusterQueue {
                 Phase.starting("successor", successors::nominate).onlyIf(Phase.Input::followsStart),
                 Phase.starting("preemption", preemptions::preemptEarly).onlyIf(preemptions::isOverdue),
                 Phase.starting("start", starts::startUntilProtectedBorrower),
-                Phase.starting("preemption", preemptions::preemptEarly).onlyIf(any -> starts.hasYielded()),
-                Phase.starting("preemption", preemptions::reclaimForGrowth).onlyIf(any -> starts.hasYielded()),
-                Phase.starting("start", starts::start).onlyIf(any -> starts.hasYielded()),
+                Phase.starting(
+                        "preemption",
+                        input -> starts.waitingBorrower()
+                                .map(borrower -> preemptions.reclaimBefore(borrower, input))
+                                .orElse(List.of())),
+                Phase.starting("start", starts::start)
+                        .onlyIf(any -> starts.waitingBorrower().isPresent()),
                 Phase.atRest("replacement", replacements::place).onlyIf(replacements::hasOtherReservations),
                 Phase.atRest("successor", successors::nominate),
                 Phase.atRest("start", new NominatedJobs(parts, backoff)::start),

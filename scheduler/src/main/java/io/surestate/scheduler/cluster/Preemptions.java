@@ -129,15 +129,26 @@ final class Preemptions {
 
     List<GangPlacement> reclaimForGrowth(Phase.Input input) {
         growthIsNext = false;
-        return taken(
-                preemptor.forGrowth(
-                        () -> growth.openNodes(input),
-                        lacking(
-                                input,
-                                entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
-                                        && !entry.job().getSpec().getHeld()),
-                        growth.delays()::isDelayed),
-                input.clusterMillis());
+        return taken(forGrowth(input, any -> true), input.clusterMillis());
+    }
+
+    /** Gives the guarantees of other tenants an extra turn, before a borrower starts that could not be preempted at once. */
+    List<GangPlacement> reclaimBefore(Job borrower, Phase.Input input) {
+        Predicate<String> others = tenant -> !tenant.equals(borrower.getTenant());
+        Preemptor.Turn starts = preemptor.forGuaranteedStarts(input.open(), others);
+        Preemptor.Turn turn = starts.gangs().isEmpty() ? forGrowth(input, others) : starts;
+        return turn.gangs().isEmpty() ? List.of() : taken(turn, input.clusterMillis());
+    }
+
+    private Preemptor.Turn forGrowth(Phase.Input input, Predicate<String> tenants) {
+        return preemptor.forGrowth(
+                () -> growth.openNodes(input),
+                lacking(
+                        input,
+                        entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                                && !entry.job().getSpec().getHeld()
+                                && tenants.test(entry.job().getTenant())),
+                growth.delays()::isDelayed);
     }
 
     /** Returns some of the gangs that lack tasks or spares, by priority. */

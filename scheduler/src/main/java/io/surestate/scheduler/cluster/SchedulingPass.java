@@ -62,7 +62,7 @@ final class SchedulingPass implements Capacity {
     private int placements;
     private boolean full;
     private boolean backfills;
-    private boolean yielded;
+    private Optional<Job> waitingBorrower = Optional.empty();
 
     /** @param yields whether the pass ends before a borrower whose minimum run time could delay a guarantee */
     SchedulingPass(PassParts parts, ReservationCalendar calendar, NodeSignals signals, boolean yields) {
@@ -99,9 +99,9 @@ final class SchedulingPass implements Capacity {
         return full;
     }
 
-    /** Returns whether it ended before such a borrower. */
-    boolean hasYielded() {
-        return yielded;
+    /** Returns the borrower before which it has ended, if it has. */
+    Optional<Job> waitingBorrower() {
+        return waitingBorrower;
     }
 
     @Override
@@ -194,10 +194,10 @@ final class SchedulingPass implements Capacity {
         }
         found = !full && withinBudget ? search.search(entry, job, now) : Optional.empty();
         if (found.isPresent() && yields && isProtectedBorrower(entry)) {
-            yielded = true;
+            waitingBorrower = Optional.of(entry.job());
             full = true;
         }
-        if (found.isPresent() && (yielded || !isCurrent(entry.job()))) {
+        if (found.isPresent() && (waitingBorrower.isPresent() || !isCurrent(entry.job()))) {
             parts.scheduler().undo();
             found = Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
@@ -43,7 +44,7 @@ final class Starts {
     private Optional<WaitRecords.Searches> searches = Optional.empty();
     private long passes;
     private boolean changed;
-    private boolean yielded;
+    private Optional<Job> waitingBorrower = Optional.empty();
     private long passedAtRelease = -1;
     private long wakeAt = Long.MAX_VALUE;
     private long recheckAt = Long.MAX_VALUE;
@@ -101,15 +102,15 @@ final class Starts {
         return start(input, true);
     }
 
-    /** Returns whether the last pass has ended before such a borrower. */
-    boolean hasYielded() {
-        return yielded;
+    /** Returns the borrower before which the last pass has ended, if it has. */
+    Optional<Job> waitingBorrower() {
+        return waitingBorrower;
     }
 
     private List<GangPlacement> start(Phase.Input input, boolean yields) {
         SchedulingPass pass = new SchedulingPass(parts, input.calendar(), input.signals(), yields);
         uncommitted = pass.run();
-        yielded = pass.hasYielded();
+        waitingBorrower = pass.waitingBorrower();
         passes++;
         searches = Optional.empty();
         PassReservations reserved = pass.reservations();
@@ -123,7 +124,7 @@ final class Starts {
         if (hasTimers && !reserved.isEmpty() && parts.pending().size() > 1) {
             wakeAt = Math.min(wakeAt, input.calendar().now() + REORDER_MILLIS);
         }
-        return uncommitted.isEmpty() && !yielded
+        return uncommitted.isEmpty() && waitingBorrower.isEmpty()
                 ? cordoned.place(openNodes(input.calendar()), input.signals())
                 : parts.pending().dequeue(uncommitted);
     }

@@ -6,9 +6,11 @@ import static io.surestate.scheduler.cluster.TestCluster.devices;
 import static io.surestate.scheduler.cluster.TestCluster.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.Job;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a minimum run time delays a guarantee only for the borrowers that run already. */
@@ -56,6 +58,18 @@ class MinimumRunTimeTest extends RackFixture {
         cluster.run(job("guest", "second", 1, 4, 0));
         cluster.pass(HOUR);
         assertThat(cluster.startOf("gang")).isEqualTo(10 * MINUTE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"guest, gang", "t, borrower"})
+    void aClaimGoesBeforeABorrowerOfHigherPriorityUnlessThatIsOfItsTenant(String tenant, String started) {
+        cluster.nodes(2, "a", 4).minimumRunTime(10 * MINUTE);
+        guarantee("t", 4);
+        Job.Builder borrower = job(tenant, "borrower", 2, 4, 0);
+        borrower.getSpecBuilder().setPriority(5);
+        cluster.submit(borrower);
+        cluster.run(gang(1));
+        assertThat(cluster.runningNames()).containsExactly(started);
     }
 
     @Test

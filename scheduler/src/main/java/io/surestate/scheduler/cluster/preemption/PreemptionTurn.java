@@ -53,6 +53,7 @@ final class PreemptionTurn implements QueueVisitor {
     private final Map<String, PendingJobs.Entry> holders = new LinkedHashMap<>();
 
     private Optional<PreemptionPlan> plan = Optional.empty();
+    private Predicate<LimitedRequest> offered = any -> false;
     private OpenNodes open;
     private long searches;
     private boolean full;
@@ -82,8 +83,19 @@ final class PreemptionTurn implements QueueVisitor {
                 .forEach(entry -> holders.put(entry.job().getUid(), entry));
     }
 
-    /** Offers the queue, in its order. */
-    void offerQueue() {
+    /** Offers the jobs for which a pass has found no room, in the order of the queue. */
+    void offerBlockedJobs() {
+        offerQueue(limited -> isBlocked(limited) && mayPreempt(limited.key.requests()));
+    }
+
+    /** Offers these tenants' jobs that are within a guarantee, in the order of the queue. */
+    void offerGuaranteedJobs(Predicate<String> tenants) {
+        offerQueue(
+                limited -> tenants.test(limited.key.requests().tenant()) && isWithinGuarantee(limited.key.requests()));
+    }
+
+    private void offerQueue(Predicate<LimitedRequest> jobs) {
+        offered = jobs.and(limited -> limited.key.requests().infeasibleAtInventory != tracker.inventoryChangeCount());
         pending.queue().offer(open.calendar().now(), shares, this::mayPreempt, this);
     }
 
@@ -107,7 +119,7 @@ final class PreemptionTurn implements QueueVisitor {
         if (!(group instanceof LimitedRequest limited)) {
             return JobRange.NONE;
         }
-        if (!isBlocked(limited) || !mayPreempt(limited.key.requests())) {
+        if (!offered.test(limited)) {
             return JobRange.ALL;
         }
         long from = failed.skippedFromMillis(limited, priority);
@@ -126,24 +138,26 @@ final class PreemptionTurn implements QueueVisitor {
     }
 
     /** A job that a class limit holds back may share that limit with jobs that it can preempt. */
-    private boolean isBlocked(LimitedRequest limited) {
-        RequestClass requests = limited.key.requests();
-        return requests.infeasibleAtInventory != tracker.inventoryChangeCount()
-                && (limited.violation().isPresent() || requests.lastFailure != null);
+    private static boolean isBlocked(LimitedRequest limited) {
+        return limited.violation().isPresent() || limited.key.requests().lastFailure != null;
     }
 
     private boolean mayPreempt(RequestClass requests) {
         return tracker.rules().hasPreemption()
                 || tracker.tree().member(requests.tenant()).tenant().getPreemptLowerPriority()
-                || !tracker.usage()
-                        .levelsWithRoom(requests.tenant(), requests.request(tracker))
-                        .isEmpty();
+                || isWithinGuarantee(requests);
+    }
+
+    private boolean isWithinGuarantee(RequestClass requests) {
+        return !tracker.usage()
+                .levelsWithRoom(requests.tenant(), requests.request(tracker))
+                .isEmpty();
     }
 
     @Override
     public boolean take(QueuedJob job) {
         PendingJobs.Entry entry = pending.of(job);
-        if (uids.contains(entry.job().getUid()) || !isBlocked(entry.limited()) || !mayPreempt(entry.requests())) {
+        if (uids.contains(entry.job().getUid()) || !offered.test(entry.limited())) {
             return false;
         }
         Optional<GangPlacement> gang = offer(

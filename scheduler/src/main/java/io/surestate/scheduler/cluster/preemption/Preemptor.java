@@ -102,7 +102,14 @@ public final class Preemptor {
                         any -> true);
             }
         }
-        turn.offerQueue();
+        turn.offerBlockedJobs();
+        return new Turn(turn.finish(), failedStarts.isUnfinished());
+    }
+
+    /** Places or makes room for these tenants' queued jobs that are within a guarantee, also for those that no pass has tried. */
+    public Turn forGuaranteedStarts(OpenNodes open, Predicate<String> tenants) {
+        PreemptionTurn turn = turn(open, failedStarts);
+        turn.offerGuaranteedJobs(tenants);
         return new Turn(turn.finish(), failedStarts.isUnfinished());
     }
 
