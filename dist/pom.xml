@@ -38,6 +38,7 @@
   <properties>
     <sbom.name>surestate-${project.version}.cdx</sbom.name>
     <skipTests>false</skipTests>
+    <wheel.sources>Wheel.java,*Stubs.java,Python.java</wheel.sources>
   </properties>
 
   <build>
@@ -142,14 +143,18 @@
             <phase>prepare-package</phase>
             <configuration>
               <target>
-                <exec executable="${java.home}/bin/java" failonerror="true">
-                  <arg value="-cp" />
-                  <arg pathref="maven.runtime.classpath" />
-                  <arg file="src/build/java/Wheel.java" />
+                <delete dir="${project.build.directory}/wheel-classes" />
+                <mkdir dir="${project.build.directory}/wheel-classes" />
+                <javac classpathref="maven.runtime.classpath" debug="true" destdir="${project.build.directory}/wheel-classes" includeantruntime="false" includes="${wheel.sources}" srcdir="src/build/java" />
+                <java classname="Wheel" failonerror="true" fork="true">
+                  <classpath>
+                    <pathelement location="${project.build.directory}/wheel-classes" />
+                    <path refid="maven.runtime.classpath" />
+                  </classpath>
                   <arg file=".." />
                   <arg value="${project.version}" />
                   <arg file="${project.build.directory}/surestate/python" />
-                </exec>
+                </java>
               </target>
             </configuration>
           </execution>
@@ -163,7 +168,7 @@
               <skip>${release.skip}</skip>
               <target>
                 <mkdir dir="${project.build.directory}/build-classes" />
-                <javac classpathref="maven.plugin.classpath" debug="true" destdir="${project.build.directory}/build-classes" excludes="Wheel.java" includeantruntime="false" srcdir="src/build/java" />
+                <javac classpathref="maven.plugin.classpath" debug="true" destdir="${project.build.directory}/build-classes" excludes="${wheel.sources}" includeantruntime="false" srcdir="src/build/java" />
                 <java classname="Release" failonerror="true" fork="true">
                   <classpath>
                     <pathelement location="${project.build.directory}/build-classes" />

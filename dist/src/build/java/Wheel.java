@@ -1,6 +1,5 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.rpc.Status;
@@ -15,6 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.LocalDateTime;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +23,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Packs the Python client as a wheel, so that the build needs no Python. The class path must have the module proto. Arguments: repository,
+ * Packs the Python client as a wheel, so that the build needs no Python. The class path must have the module manifest. Arguments: repository,
  * version, output directory.
  */
 public final class Wheel {
@@ -42,7 +42,16 @@ public final class Wheel {
                 files.put(python.relativize(source).toString(), Files.readAllBytes(source));
             }
         }
-        files.put("surestate/scheduler/api.binpb", descriptors(repository));
+        List<FileDescriptor> protos = protos(repository);
+        files.put("surestate/scheduler/api.binpb", descriptors(protos));
+        List<FileDescriptor> api = protos.stream()
+                .filter(file -> file.getPackage().equals("surestate.api.v1"))
+                .toList();
+        Path stubs = repository.resolve("dist/src/build/python");
+        files.put(
+                "surestate/scheduler/messages.pyi",
+                lines(Files.readString(stubs.resolve("messages.pyi")), MessageStubs.of(api)));
+        files.put("surestate/_types.pyi", lines(Files.readString(stubs.resolve("_types.pyi")), JsonStubs.all()));
         files.put(info + "LICENSE", Files.readAllBytes(repository.resolve("LICENSE")));
         files.put(
                 info + "METADATA",
@@ -76,8 +85,8 @@ public final class Wheel {
     }
 
     /** The files that have a service, the messages of the simulator and gRPC's status, each after its imports. */
-    private static byte[] descriptors(Path repository) throws IOException, ReflectiveOperationException {
-        Map<String, FileDescriptorProto> files = new LinkedHashMap<>();
+    private static List<FileDescriptor> protos(Path repository) throws IOException, ReflectiveOperationException {
+        Map<String, FileDescriptor> files = new LinkedHashMap<>();
         add(Status.getDescriptor().getFile(), files);
         add(SimulatorMessage.getDescriptor().getFile(), files);
         try (Stream<Path> protos = Files.list(repository.resolve("proto/src/main/protobuf/surestate/api/v1"))) {
@@ -94,13 +103,20 @@ public final class Wheel {
         }
         // Python's own version of it must be used.
         files.remove("google/protobuf/descriptor.proto");
-        return FileDescriptorSet.newBuilder().addAllFile(files.values()).build().toByteArray();
+        return List.copyOf(files.values());
     }
 
-    private static void add(FileDescriptor file, Map<String, FileDescriptorProto> files) {
+    private static byte[] descriptors(List<FileDescriptor> protos) {
+        return FileDescriptorSet.newBuilder()
+                .addAllFile(protos.stream().map(FileDescriptor::toProto).toList())
+                .build()
+                .toByteArray();
+    }
+
+    private static void add(FileDescriptor file, Map<String, FileDescriptor> files) {
         if (!files.containsKey(file.getName())) {
             file.getDependencies().forEach(imported -> add(imported, files));
-            files.put(file.getName(), file.toProto());
+            files.put(file.getName(), file);
         }
     }
 

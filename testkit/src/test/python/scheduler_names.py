@@ -18,7 +18,7 @@ def parse(module):
 
 def exported() -> Iterator[ast.stmt]:
     for statement in parse("__init__"):
-        if isinstance(statement, ast.ImportFrom):
+        if isinstance(statement, ast.ImportFrom) and statement.module:
             names = {alias.name for alias in statement.names}
             yield from (node for node in parse(statement.module) if getattr(node, "name", None) in names)
 

@@ -1,6 +1,7 @@
 """Client for Surestate's HTTP API. Uses only the standard library."""
 
 from ._client import Client
+from ._closable import Stream
 from ._errors import JobFailed, SurestateError
 from ._services import Services
 from ._types import Changes, Endpoint, Job, JobStatus, Json, Replica, Service, ServiceStatus, Task
@@ -17,6 +18,7 @@ __all__ = [
     "Service",
     "ServiceStatus",
     "Services",
+    "Stream",
     "SurestateError",
     "Task",
 ]

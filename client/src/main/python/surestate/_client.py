@@ -6,24 +6,32 @@ import os
 import ssl
 import time
 import uuid
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import cast
+from typing import TYPE_CHECKING, cast
 from urllib.parse import quote
 
 from . import _listing, _streams
+from ._closable import Stop, Stream
 from ._errors import JobFailed
 from ._services import Services
+from ._token import Token
 from ._transport import Transport
 from ._types import Changes, Job, Json, Task
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+    from ._types import JobKeywords
 
 
 class Client:
     """Calls a cluster. A job is named by its name, its uid, or what another method returned.
 
     url: one or more servers; default SURESTATE_URL, separated by commas.
-    token: default SSCTL_TOKEN or the content of SSCTL_TOKEN_FILE. Sent only over https.
+    token: default SSCTL_TOKEN or the content of SSCTL_TOKEN_FILE, which is read again for each request. Sent only
+        over https.
     ca: the cluster's certificate authority; default SSCTL_CA, else those of the system.
     cert, key: a client certificate, instead of a token.
     timeout: seconds for which a failed request is retried.
@@ -51,9 +59,7 @@ class Client:
                 tls.load_cert_chain(cert, key)
         except OSError as error:
             raise ValueError(f"ca, cert or key: {error} (expected: paths of PEM files; cert with its key)") from error
-        if token is None:
-            token = "" if cert else _default_token()
-        self._transport = Transport(urls, token.strip(), tls, timeout)
+        self._transport = Transport(urls, Token("" if cert and token is None else token), tls, timeout)
         self._tenant = tenant
 
     @property
@@ -68,10 +74,10 @@ class Client:
         *,
         request_id: str = "",
         allow_future: bool = False,
-        **fields: object,
+        **fields: Unpack[JobKeywords],
     ) -> Job:
         """Submits a job in the short or full form, given as a mapping, as keywords, or both."""
-        body = {**(manifest or {}), **fields}
+        body: Json = {**(manifest or {}), **fields}
         query = {"tenant": body.get("tenant", self._tenant), "allowFuture": allow_future}
         return cast(Job, self._transport.call("POST", "jobs", query, body, request_id or str(uuid.uuid4())))
 
@@ -153,29 +159,34 @@ class Client:
 
     def logs(
         self, job: str | Job, *, group: str = "", index: int = 0, stderr: bool = False, follow: bool = False
-    ) -> Iterator[str]:
+    ) -> Stream[str]:
         """Yields the output of a task's newest attempt in chunks. `follow` waits for its start and its end."""
+        return Stream(lambda stop: self._logs(job, group, index, stderr, follow, stop))
 
+    def _logs(
+        self, job: str | Job, group: str, index: int, stderr: bool, follow: bool, stop: Stop
+    ) -> Generator[str, None, None]:
         def readable(now: Job) -> bool:
-            return not follow or _is_finished(now) or _has_started(_task(now, group, index))
+            return stop.requested or not follow or _is_finished(now) or _has_started(_task(now, group, index))
 
         current = self._poll(job, readable, None)
         task = _task(current, group, index)
         if "node" in task and _has_started(task):
             path, query = self._address(current)
             query.update(attempt=task["attempt"], source="STDERR" if stderr else "STDOUT", follow=follow)
-            yield from _streams.output(self._transport, f"{path}/tasks/{task['group']}/{index}/output", query)
+            yield from _streams.output(self._transport, f"{path}/tasks/{task['group']}/{index}/output", query, stop)
 
     def watch(
         self, kinds: Sequence[str] = (), *, initial: bool = False, resume: str = "", stale: bool = False
-    ) -> Iterator[Changes]:
+    ) -> Stream[Changes]:
         """Yields each revision's changes of jobs, nodes, allocations or holds, from the first iteration on.
 
         `initial` starts with everything that exists; `resume` continues after an earlier resumeToken.
         `stale` accepts what one server has, however old, and so outlasts the loss of the quorum.
+        Any thread may end the watch with `close`.
         """
         query = {"kinds": kinds, "tenant": self._tenant, "initialList": initial and not resume, "resumeToken": resume}
-        return _streams.watch(self._transport, {**query, "stale": True} if stale else query)
+        return Stream(lambda stop: _streams.watch(self._transport, {**query, "stale": stale}, stop))
 
     def _address(self, job: str | Job) -> tuple[str, Json]:
         name, tenant = (job, self._tenant) if isinstance(job, str) else (job["uid"], job["tenant"])
@@ -194,11 +205,6 @@ class Client:
             pause = min(2.0, 1.5 * pause)
             current = self.get(current)
         return current
-
-
-def _default_token() -> str:
-    file = os.environ.get("SSCTL_TOKEN_FILE")
-    return os.environ.get("SSCTL_TOKEN") or (Path(file).read_text("utf-8-sig") if file else "")
 
 
 def _is_finished(job: Job) -> bool:

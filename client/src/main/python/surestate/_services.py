@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Mapping, Sequence
-from typing import cast
+from typing import TYPE_CHECKING, cast
 from urllib.parse import quote
 
 from ._errors import SurestateError
 from ._transport import Transport
 from ._types import Endpoint, Json, Service
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+    from ._types import ServiceKeywords
 
 _ATTEMPTS = 10
 
@@ -33,7 +38,12 @@ class Services:
         return cast(Service, found["service"])
 
     def apply(
-        self, manifest: Mapping[str, object] | None = None, /, *, request_id: str = "", **fields: object
+        self,
+        manifest: Mapping[str, object] | None = None,
+        /,
+        *,
+        request_id: str = "",
+        **fields: Unpack[ServiceKeywords],
     ) -> Service:
         """Creates or replaces a service, given as a mapping, as keywords, or both, and returns it."""
         return self._apply({"service": {**(manifest or {}), **fields}}, request_id)

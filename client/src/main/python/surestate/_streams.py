@@ -2,9 +2,11 @@
 
 import codecs
 import json
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from http.client import HTTPResponse
+from typing import Any
 
+from ._closable import Stop
 from ._errors import SurestateError
 from ._transport import Retries, Transport
 from ._types import Changes, Json
@@ -13,22 +15,23 @@ from ._types import Changes, Json
 _OUTPUT_SILENCE_SECONDS = 60.0
 
 
-def watch(transport: Transport, query: Json) -> Iterator[Changes]:
+def watch(transport: Transport, query: Json, stop: Stop) -> Generator[Changes, None, None]:
     retries = Retries(transport)
-    while True:
+    while not stop.requested:
         try:
-            with transport.open("GET", "watch", query) as response:
+            with transport.open("GET", "watch", query, stop=stop) as response:
                 for changes in _revisions(response):
                     retries.reset()
                     query = {**query, "initialList": False, "resumeToken": changes["resumeToken"]}
                     if changes["events"] or changes["initial"]:
                         yield changes
         except SurestateError as error:
-            retries.after(error)
+            if not stop.requested:
+                retries.after(error)
 
 
 def _revisions(response: HTTPResponse) -> Iterator[Changes]:
-    events: list[Json] = []
+    events: list[Any] = []
     while (line := response.readline()).endswith(b"\n"):
         if line.startswith(b"data: "):
             data = json.loads(line[6:])
@@ -41,13 +44,14 @@ def _revisions(response: HTTPResponse) -> Iterator[Changes]:
     raise ConnectionError("the event stream broke off")
 
 
-def output(transport: Transport, path: str, query: Json) -> Iterator[str]:
+def output(transport: Transport, path: str, query: Json, stop: Stop) -> Iterator[str]:
     retries = Retries(transport)
     decoder = codecs.getincrementaldecoder("utf-8")("replace")
     offset = 0
-    while True:
+    while not stop.requested:
         try:
-            with transport.open("GET", path, {**query, "offset": offset}, silence=_OUTPUT_SILENCE_SECONDS) as response:
+            remainder = {**query, "offset": offset}
+            with transport.open("GET", path, remainder, silence=_OUTPUT_SILENCE_SECONDS, stop=stop) as response:
                 retries.reset()
                 offset = int(response.getheader("Surestate-Offset", offset))
                 while chunk := response.read1(1 << 16):
@@ -57,4 +61,5 @@ def output(transport: Transport, path: str, query: Json) -> Iterator[str]:
                 yield rest
             return
         except SurestateError as error:
-            retries.after(error)
+            if not stop.requested:
+                retries.after(error)

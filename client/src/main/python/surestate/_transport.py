@@ -8,11 +8,15 @@ import re
 import ssl
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
+from socket import SHUT_RDWR
+from socket import socket as Socket
 from urllib.parse import urlencode, urlsplit
 
+from ._closable import Stop
 from ._errors import SurestateError, refuse_in_simulation
+from ._token import Token
 from ._types import Json
 
 _PORT = 7302
@@ -25,12 +29,10 @@ _NO_VERDICT = ("INTERNAL", "UNAVAILABLE", "UNAUTHENTICATED", "PERMISSION_DENIED"
 
 
 class Transport:
-    def __init__(self, urls: Sequence[str], token: str, tls: ssl.SSLContext, timeout: float) -> None:
+    def __init__(self, urls: Sequence[str], token: Token, tls: ssl.SSLContext, timeout: float) -> None:
         self._servers = [urlsplit(url if "://" in url else "https://" + url) for url in urls]
         if not self._servers:
             raise ValueError("url: absent (expected: https://HOST:7302, or SURESTATE_URL)")
-        if not re.fullmatch("[!-~]*", token):
-            raise ValueError("token: has spaces or other invalid characters (expected: the token alone)")
         for server in self._servers:
             if server.scheme not in ("http", "https") or not server.hostname or server.path.strip("/"):
                 raise ValueError(f"url: {server.geturl()} (expected: https://HOST:7302)")
@@ -48,6 +50,7 @@ class Transport:
         body: Mapping[str, object] | None = None,
         request_id: str = "",
         silence: float = _SILENCE_SECONDS,
+        stop: Stop | None = None,
     ) -> Iterator[HTTPResponse]:
         """One attempt. Failures, also while the response is read, become SurestateError."""
         refuse_in_simulation()
@@ -58,8 +61,8 @@ class Transport:
         connection = HTTPConnection(host, port, timeout=patience)
         if server.scheme == "https":
             connection = HTTPSConnection(host, port, timeout=patience, context=self._tls)
-            if self._token:
-                headers["Authorization"] = "Bearer " + self._token
+            if token := self._token.current():
+                headers["Authorization"] = "Bearer " + token
         target = f"/v1/{path}?" + urlencode({key: value for key, value in query.items() if value}, doseq=True)
         payload = None if body is None else json.dumps(dict(body), ensure_ascii=False).encode()
         if payload and len(payload) > _BODY_BYTES_MAX:
@@ -72,12 +75,13 @@ class Transport:
                 socket = connection.sock
                 socket.settimeout(min(_SILENCE_SECONDS, self.timeout))
                 sent = True
-                connection.request(method, target, payload, headers)
-                with connection.getresponse() as response:
-                    if response.status >= 300:
-                        raise _refusal(response, bool(request_id))
-                    socket.settimeout(silence)
-                    yield response
+                with (stop or Stop()).interrupting(lambda: _shut_down(socket)):
+                    connection.request(method, target, payload, headers)
+                    with connection.getresponse() as response:
+                        if response.status >= 300:
+                            raise _refusal(response, bool(request_id))
+                        socket.settimeout(silence)
+                        yield response
         except (OSError, HTTPException) as failure:
             if isinstance(failure, ssl.SSLError) and re.search("ALERT_.*(CERTIFICATE|UNKNOWN_CA)", str(failure)):
                 detail = f"{host}:{port} rejected the client certificate (expected: a valid one of this cluster)"
@@ -138,6 +142,12 @@ class Retries:
             self._transport.next_server()
         time.sleep(self._pause * random.uniform(0.5, 1))
         self._pause = min(1.0, 2 * self._pause)
+
+
+def _shut_down(socket: Socket) -> None:
+    """Wakes the thread that reads. The method of SSLSocket would also take the TLS state away from that thread."""
+    with suppress(OSError):
+        Socket.shutdown(socket, SHUT_RDWR)
 
 
 def _refusal(response: HTTPResponse, is_change: bool) -> SurestateError:

@@ -1,4 +1,7 @@
-"""The common keys of the API's JSON. Keys whose value is zero or empty are absent."""
+"""The common keys of the API's JSON. Keys whose value is zero or empty are absent.
+
+Type checkers read _types.pyi instead, which the build generates for the wheel, and which has every key.
+"""
 
 from typing import Any, TypedDict
 

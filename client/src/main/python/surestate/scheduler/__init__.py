@@ -7,14 +7,15 @@ def schedule(round: Round) -> None:
 run("mine", schedule)
 """
 
+from . import messages
 from ._connection import Connection
 from ._domains import TopologyDomain
 from ._jobs import PendingJob, Task
 from ._nodes import Node
-from ._proto import message
 from ._round import Round
 from ._running import RunningJob
 from ._scheduler import Scheduler, run
+from .messages import message
 
 __all__ = [
     "Connection",
@@ -26,5 +27,6 @@ __all__ = [
     "Task",
     "TopologyDomain",
     "message",
+    "messages",
     "run",
 ]

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from . import _filters
+from . import _filters, messages
 from ._clock import Clock
 from ._jobs import RUNNING, PendingJob, is_schedulable, version
 from ._nodes import Hardware, Node
-from ._proto import Message, enum
+from ._proto import enum
 from ._running import RunningJob
 
 _BOUND = enum("ALLOCATION_STATE_BOUND")
@@ -21,22 +21,22 @@ class Cache:
         self.clock = clock or Clock()
         self.scheduler = scheduler
         self.revision = 0
-        self.jobs: dict[str, Message] = {}
+        self.jobs: dict[str, messages.Job] = {}
         # The scheduler's jobs that are schedulable or must move.
         self.waiting: dict[str, PendingJob] = {}
         # The gangs that are sent, by the uid of the job that they place or preempt.
-        self.assumed: dict[str, Message] = {}
+        self.assumed: dict[str, messages.GangPlacement] = {}
         self._tenant = tenant
         self._hardware: dict[str, Hardware] = {}
-        self._allocations: dict[str, dict[str, Message]] = {}
+        self._allocations: dict[str, dict[str, messages.Allocation]] = {}
         # The bound allocations by the uid of their job, and the jobs that have not changed since a round saw them.
-        self._bound: dict[str, dict[str, Message]] = {}
+        self._bound: dict[str, dict[str, messages.Allocation]] = {}
         self._running: dict[str, RunningJob] = {}
         self._draining: set[str] = set()
         self._nodes: dict[str, Node] = {}
         self._stale: set[str] = set()
 
-    def apply(self, events: Iterable[Message], revision: int) -> bool:
+    def apply(self, events: Iterable[messages.WatchEvent], revision: int) -> bool:
         """Takes whole revisions. Returns whether a round could now end differently."""
         self.revision = revision
         changed = False
@@ -105,7 +105,7 @@ class Cache:
     def touch(self, node: str) -> None:
         self._stale.add(node)
 
-    def assume(self, uid: str, gang: Message) -> None:
+    def assume(self, uid: str, gang: messages.GangPlacement) -> None:
         """Its resources count as taken until its job changes, which a commit does in the same revision."""
         self.assumed[uid] = gang
         self._stale.update(placement.node for placement in gang.placements)
@@ -114,10 +114,10 @@ class Cache:
         if uid in self.assumed:
             self._stale.update(placement.node for placement in self.assumed.pop(uid).placements)
 
-    def leaving(self) -> dict[str, list[Message]]:
+    def leaving(self) -> dict[str, list[messages.Allocation]]:
         """The allocations on draining nodes of each running job of the scheduler, which waits from now on."""
         self.nodes()
-        leaving: dict[str, list[Message]] = {}
+        leaving: dict[str, list[messages.Allocation]] = {}
         for name in sorted(self._draining):
             for allocation in self._allocations.get(name, {}).values():
                 job = self.jobs.get(allocation.task.job_uid)
@@ -127,10 +127,10 @@ class Cache:
                         self.waiting[job.uid] = PendingJob(job, self.clock)
         return leaving
 
-    def is_own(self, job: Message) -> bool:
+    def is_own(self, job: messages.Job) -> bool:
         return job.spec.scheduler == self.scheduler and self._tenant in ("", job.tenant)
 
-    def _index(self, allocation: Message, bound: bool) -> None:
+    def _index(self, allocation: messages.Allocation, bound: bool) -> None:
         uid = allocation.task.job_uid
         self._running.pop(uid, None)
         if bound and uid:
@@ -140,7 +140,7 @@ class Cache:
             if not self._bound[uid]:
                 del self._bound[uid]
 
-    def _put_job(self, job: Message) -> None:
+    def _put_job(self, job: messages.Job) -> None:
         self.jobs[job.uid] = job
         self._running.pop(job.uid, None)
         known = self.waiting.get(job.uid)

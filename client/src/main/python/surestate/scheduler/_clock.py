@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, overload
 
-from ._proto import Message, enum
+from . import messages
+from ._proto import enum
 
 _RUNNING = enum("JOB_PHASE_RUNNING")
 
@@ -42,7 +43,7 @@ class Clock:
     def is_due(self, millis: int) -> bool:
         return 0 < self.wake_millis <= millis
 
-    def run_millis(self, job: Message) -> int:
+    def run_millis(self, job: messages.Job) -> int:
         status = job.status
         # A server below feature level 11 counts only the runs whose work was kept.
         earlier = int(status.earlier_attempts_millis or status.productive_millis)
@@ -51,5 +52,5 @@ class Clock:
         since = status.allocated_cluster_millis or status.allocated_millis - self.wall_offset_millis
         return earlier + max(0, self.now_millis - int(since))
 
-    def waited_millis(self, job: Message) -> int:
+    def waited_millis(self, job: messages.Job) -> int:
         return max(0, self.now_millis + self.wall_offset_millis - int(job.created_millis) - self.run_millis(job))

@@ -8,22 +8,26 @@ import re
 import threading
 import time
 import uuid
-from collections.abc import Iterator, Sequence
+from collections.abc import Generator, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
-from .._client import _default_token
+from .._closable import Stop, Stream
 from .._errors import SurestateError
 from .._transport import _NO_VERDICT
-from ._proto import Message, check_request, grpc, message
+from . import messages
+from ._proto import Message, check_request, grpc
 from ._server import Metadata, Server
 from ._silence import until_silent
 from ._stream import FIELDS, REQUEST_BYTES_MAX, CommandStream
+from .messages import message
 
 _ATTEMPT_SECONDS = 6.0
 _REQUEST_MILLIS = 600_000
 _ACKNOWLEDGED_TOGETHER = 64
+
+_Response = TypeVar("_Response")
 
 
 class Connection:
@@ -74,11 +78,15 @@ class Connection:
         # Cluster time minus the monotonic clock, in milliseconds.
         self._clock_offset: float | None = None
 
-    def call(self, method: str, request: Message, timeout: float = 30) -> Message:
+    def call(self, method: str, request: messages._Request[_Response], timeout: float = 30) -> _Response:
         """Calls a unary method, such as Ledger/HoldPlan, and retries for timeout seconds. Raises SurestateError.
 
         A change gets an expiry, and a request id unless it has one. Its outcome is acknowledged if the id is made here.
         """
+        response: _Response = self._call(method, request, timeout)
+        return response
+
+    def _call(self, method: str, request: Message, timeout: float) -> Message:
         check_request(method, request)
         if "header" not in request.DESCRIPTOR.fields_by_name:
             return self._retry(method, request, timeout)
@@ -108,14 +116,21 @@ class Connection:
             offset = self._clock_offset = (status.time_millis or status.meta.time_millis) - time.monotonic() * 1000
         return int(offset + time.monotonic() * 1000)
 
-    def watch(self, request: Message) -> Iterator[Message]:
-        """The responses of one call of Watch/WatchChanges. It ends with SurestateError, as after a failover."""
+    def watch(self, request: messages.WatchRequest) -> Stream[messages.WatchResponse]:
+        """The responses of one call of Watch/WatchChanges.
+
+        It ends with SurestateError, as after a failover, unless a thread ends it with `close`.
+        """
+        return Stream(lambda stop: self._watch(request, stop))
+
+    def _watch(self, request: messages.WatchRequest, stop: Stop) -> Generator[messages.WatchResponse, None, None]:
         with self._lock:
             server = self._server
             call = server.start("unary_stream", "Watch/WatchChanges", request, self._metadata())
             self._watches.add(call)
         try:
-            yield from until_silent(call)
+            with stop.interrupting(call.cancel):
+                yield from until_silent(call)
             error = server.unavailable("the watch has ended")
         except TimeoutError as silence:
             error = server.unavailable(str(silence))
@@ -125,8 +140,9 @@ class Connection:
             call.cancel()
             with self._lock:
                 self._watches.discard(call)
-        self._fail_over(server, error)
-        raise error
+        if not stop.requested:
+            self._fail_over(server, error)
+            raise error
 
     def close(self) -> None:
         """Acknowledges what remains, if a server answers soon, and ends all calls."""
@@ -205,7 +221,7 @@ class Connection:
                         call.cancel()
                 self._stream = None
 
-    def _acknowledge(self, header: Message) -> None:
+    def _acknowledge(self, header: messages.RequestHeader) -> None:
         with self._lock:
             ids = self._answered.setdefault(header.tenant, [])
             ids.append(header.request_id)
@@ -221,3 +237,8 @@ class Connection:
             self._attempt(self._server, "Requests/AcknowledgeOutcomes", request, timeout)
             return True
         return False
+
+
+def _default_token() -> str:
+    file = os.environ.get("SSCTL_TOKEN_FILE")
+    return os.environ.get("SSCTL_TOKEN") or (Path(file).read_text("utf-8-sig") if file else "")

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from ._proto import Message, enum
+from . import messages
+from ._proto import enum
 
 _READY = enum("NODE_STATE_READY")
 _ATTESTED = enum("ATTESTATION_STATE_ATTESTED")
@@ -16,7 +17,7 @@ _WITHHOLD_FROM_IMAGES = {"cdi": _GPU, "ascend-driver": _NPU}
 _TERM = re.compile(r"(!?)([A-Za-z0-9][A-Za-z0-9._/-]*)(?: *(==?|!=) *(.*))?")
 
 
-def is_schedulable(node: Message) -> bool:
+def is_schedulable(node: messages.Node) -> bool:
     status = node.status
     return (
         status.state == _READY
@@ -25,14 +26,14 @@ def is_schedulable(node: Message) -> bool:
     )
 
 
-def usable_devices(node: Message) -> dict[int, Message]:
+def usable_devices(node: messages.Node) -> dict[int, messages.Device]:
     """By ordinal, without those that are quarantined, partitioned or withheld."""
     kinds = {_WITHHOLD.get(condition.name) for condition in node.status.conditions}
     gone = {one.ordinal for one in node.status.quarantined} | {one.parent_plus_one - 1 for one in node.spec.devices}
     return {one.ordinal: one for one in node.spec.devices if one.ordinal not in gone and one.kind not in kinds}
 
 
-def admits(node: Message, group: Message) -> bool:
+def admits(node: messages.Node, group: messages.TaskGroup) -> bool:
     if group.image:
         kinds = {_WITHHOLD_FROM_IMAGES.get(condition.name) for condition in node.status.conditions}
         if any(request.kind in kinds for request in group.resources.devices):
@@ -45,7 +46,7 @@ def admits(node: Message, group: Message) -> bool:
     )
 
 
-def serves(device: Message, request: Message) -> bool:
+def serves(device: messages.Device, request: messages.DeviceRequest) -> bool:
     return bool(
         device.kind == request.kind
         and device.partition == request.partition
@@ -57,7 +58,7 @@ def serves(device: Message, request: Message) -> bool:
     )
 
 
-def _holds(term: str, node: Message) -> bool:
+def _holds(term: str, node: messages.Node) -> bool:
     parts = _TERM.fullmatch(term.strip())
     if not parts:
         return False

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from . import messages
 from ._clock import AssignableProperty, Clock
-from ._proto import Message, enum, message
+from ._proto import enum
+from .messages import message
 
 WHOLE = 1000
 PENDING = enum("JOB_PHASE_PENDING")
@@ -33,7 +35,7 @@ class Task:
     optional: whether its elastic group can start without it.
     """
 
-    def __init__(self, job: PendingJob, group: Message, index: int, shape: bytes) -> None:
+    def __init__(self, job: PendingJob, group: messages.TaskGroup, index: int, shape: bytes) -> None:
         self.job = job
         self.group = group
         self.index = index
@@ -53,7 +55,7 @@ class Task:
 class PendingJob:
     """A job that waits for a placement. message is its Job message."""
 
-    def __init__(self, job: Message, clock: Clock | None = None) -> None:
+    def __init__(self, job: messages.Job, clock: Clock | None = None) -> None:
         self.message = job
         self.uid: str = job.uid
         self.name: str = job.name
@@ -125,7 +127,7 @@ class PendingJob:
         return [_shape(group) for group in self.message.spec.groups]
 
 
-def is_builtin_only(group: Message) -> bool:
+def is_builtin_only(group: messages.TaskGroup) -> bool:
     return bool(
         group.exclusive
         or any(getattr(group.resources, name) for name in _BUILTIN_RESOURCES)
@@ -133,7 +135,7 @@ def is_builtin_only(group: Message) -> bool:
     )
 
 
-def is_schedulable(job: Message) -> bool:
+def is_schedulable(job: messages.Job) -> bool:
     """As JobGates in Java. A job of an external scheduler names no regions."""
     status, waiting = job.status, job.status.waiting_for
     return status.phase == PENDING and not (
@@ -148,15 +150,15 @@ def is_schedulable(job: Message) -> bool:
     )
 
 
-def version(job: Message) -> tuple[int, int, int]:
+def version(job: messages.Job) -> tuple[int, int, int]:
     return job.generation, job.status.attempt, job.status.phase
 
 
-def _required_levels(topology: Message) -> frozenset[str]:
+def _required_levels(topology: messages.Topology) -> frozenset[str]:
     return frozenset({topology.within, topology.pack if topology.required else ""} - {""})
 
 
-def _shape(group: Message) -> bytes:
+def _shape(group: messages.TaskGroup) -> bytes:
     shape = message(
         "TaskGroup",
         resources=group.resources,

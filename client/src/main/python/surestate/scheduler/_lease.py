@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 from .._errors import SurestateError
 from ._connection import Connection
-from ._proto import message
+from .messages import message
 
 _log = logging.getLogger("surestate.scheduler")
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterable
 
-from . import _filters
+from . import _filters, messages
 from ._jobs import WHOLE, Task, is_builtin_only
-from ._proto import Message, enum, message
+from ._proto import enum
+from .messages import message
 
 _RELEASING = enum("ALLOCATION_STATE_RELEASING")
 _NOMINATED = enum("ALLOCATION_STATE_NOMINATED")
@@ -20,7 +21,7 @@ _Option = tuple[list[int], int, int]
 class Hardware:
     """What a Node message offers while nothing runs. Reading messages is slow, so this outlives allocations."""
 
-    def __init__(self, node: Message) -> None:
+    def __init__(self, node: messages.Node) -> None:
         self.message = node
         self.cores: dict[int, int] = {core: WHOLE for numa in node.spec.numa for core in numa.core_ids}
         self.devices = _filters.usable_devices(node)
@@ -70,7 +71,7 @@ class Node:
         "_fits",
     )
 
-    def __init__(self, hardware: Hardware, allocations: Iterable[Message]) -> None:
+    def __init__(self, hardware: Hardware, allocations: Iterable[messages.Allocation]) -> None:
         self.message = hardware.message
         self.name: str = self.message.name
         self.allocations = list(allocations)
@@ -115,7 +116,7 @@ class Node:
             0, self.memory_bytes
         )
 
-    def _claim(self, task: Task, among: Collection[int] | None) -> Message | None:
+    def _claim(self, task: Task, among: Collection[int] | None) -> messages.Claim | None:
         devices = self._choose_devices(task, among) if self.fits(task) else None
         return None if devices is None else _to_claim(self._choose_cores(task.cpu_milli), task.memory_bytes, devices)
 
@@ -145,7 +146,7 @@ class Node:
             chosen.update(dict.fromkeys(sorted(room, key=self.devices.__getitem__)[:count], milli))
         return chosen
 
-    def _add(self, claims: Iterable[Message], sign: int) -> None:
+    def _add(self, claims: Iterable[messages.Claim], sign: int) -> None:
         """Amounts may fall below 0, as after a loss of hardware."""
         for claim in claims:
             self.memory_bytes += sign * claim.memory_bytes
@@ -171,7 +172,7 @@ class Node:
         now = self.name, self.cpu_milli, self.memory_bytes, self.device_milli, self.devices, self.allocations
         return now != fields or (read and self._cores != cores)
 
-    def _lacks(self, claim: Message) -> bool:
+    def _lacks(self, claim: messages.Claim) -> bool:
         """Whether more is taken of something in the claim than the node has."""
         return (
             (claim.memory_bytes > 0 and self.memory_bytes < 0)
@@ -180,7 +181,7 @@ class Node:
         )
 
 
-def _in_transition(allocations: list[Message]) -> Message:
+def _in_transition(allocations: list[messages.Allocation]) -> messages.Claim:
     """Nominations claim what is being released first, so only the larger of the two amounts counts."""
     cores: Counter[int] = Counter()
     devices: Counter[int] = Counter()
@@ -193,7 +194,7 @@ def _in_transition(allocations: list[Message]) -> Message:
     return _to_claim(cores, memory, devices)
 
 
-def _to_claim(cores: dict[int, int], memory_bytes: int, devices: dict[int, int]) -> Message:
+def _to_claim(cores: dict[int, int], memory_bytes: int, devices: dict[int, int]) -> messages.Claim:
     claim = message("Claim", memory_bytes=memory_bytes)
     for core, milli in sorted(cores.items()):
         claim.cores.add(core_id=core, milli=milli)

@@ -7,7 +7,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any
 
-# A protobuf message. Its class exists only at run time.
+# A protobuf message of any class. The module messages names each class.
 Message = Any
 
 _PACKAGE = "surestate.api.v1."
@@ -29,7 +29,8 @@ except OSError as missing:
     raise ImportError("surestate.scheduler: api.binpb is absent (expected: the package from its wheel)") from missing
 
 _pool.AddSerializedFile(_descriptors.DESCRIPTOR.serialized_pb)
-for _file in _descriptors.FileDescriptorSet.FromString(_files).file:
+_protos = _descriptors.FileDescriptorSet.FromString(_files).file
+for _file in _protos:
     _pool.AddSerializedFile(_file.SerializeToString())
 
 _make = getattr(_factory, "GetMessageClass", None) or _factory.MessageFactory(_pool).GetPrototype
@@ -38,11 +39,6 @@ _make = getattr(_factory, "GetMessageClass", None) or _factory.MessageFactory(_p
 @cache
 def message_class(name: str) -> Any:
     return _make(_pool.FindMessageTypeByName(name if "." in name else _PACKAGE + name))
-
-
-def message(name: str, /, **fields: object) -> Message:
-    """A message of the API, such as message("GetJobRequest", job="train"). Nested messages may be dictionaries."""
-    return message_class(name)(**fields)
 
 
 def enum(name: str) -> int:
@@ -78,7 +74,5 @@ def check_request(method: str, request: Message) -> None:
 
 
 _ENUMS: dict[str, int] = {
-    value.name: value.number
-    for name in ("AllocationState", "AttestationState", "ConflictKind", "DeviceKind", "JobPhase", "NodeState")
-    for value in _pool.FindEnumTypeByName(_PACKAGE + name).values
+    value.name: value.number for file in _protos for declared in file.enum_type for value in declared.value
 }

@@ -10,12 +10,14 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property
 
 from .._errors import SurestateError
+from . import messages
 from ._cache import Cache
 from ._domains import TopologyDomain, build_tree
 from ._jobs import RUNNING, PendingJob, Task, is_builtin_only
 from ._nodes import Node
-from ._proto import Message, enum, message
+from ._proto import enum
 from ._running import RunningJob
+from .messages import message
 
 _BOUND = enum("ALLOCATION_STATE_BOUND")
 _ASSUMED_MAX = 10_000
@@ -23,7 +25,7 @@ _REASON_CHARS_MAX = 500
 _TIMER_MILLIS_MAX = 366 * 24 * 3_600_000
 
 # Answers a PlaceGangRequest.
-Placer = Callable[[Message], Message]
+Placer = Callable[[messages.PlaceGangRequest], messages.PlaceGangResponse]
 
 
 class Round:
@@ -42,7 +44,7 @@ class Round:
         self._cache = cache
         self._placer = placer
         self._offered = set(jobs)
-        self._placed: dict[PendingJob, dict[tuple[str, int], Message]] = {}
+        self._placed: dict[PendingJob, dict[tuple[str, int], messages.Placement]] = {}
         self._reasons: dict[PendingJob, str] = {}
         self._victims: dict[RunningJob, str] = {}
         self._moves = any(job.moving for job in jobs)
@@ -52,7 +54,7 @@ class Round:
         self._over = False
 
     @property
-    def running(self) -> list[Message]:
+    def running(self) -> list[messages.Job]:
         """The Job messages of the running jobs of all schedulers."""
         return [
             job for job in self._cache.jobs.values() if job.status.phase == RUNNING and not job.status.HasField("array")
@@ -169,7 +171,7 @@ class Round:
         for allocation in job.allocations:
             self._add(allocation.node, allocation.claim, sign)
 
-    def _eviction(self, job: RunningJob) -> Message:
+    def _eviction(self, job: RunningJob) -> messages.GangPlacement:
         reason = printable(self._victims[job])[: _REASON_CHARS_MAX // 2]
         evictions = [{"allocation": _reference(one), "reason": reason} for one in job.allocations]
         return message("GangPlacement", evictions=evictions)
@@ -189,11 +191,11 @@ class Round:
         if job not in self._offered:
             raise ValueError(f"job: {job.name} (expected: one of this round)")
 
-    def _take(self, job: PendingJob, placement: Message) -> None:
+    def _take(self, job: PendingJob, placement: messages.Placement) -> None:
         self._placed.setdefault(job, {})[placement.group, placement.index] = placement
         self._add(placement.node, placement.claim, -1)
 
-    def _add(self, node: str, claim: Message, sign: int) -> None:
+    def _add(self, node: str, claim: messages.Claim, sign: int) -> None:
         if node in self._nodes:
             self._nodes[node]._add([claim], sign)
             self._cache.touch(node)
@@ -220,7 +222,7 @@ class Round:
             self._take(job, placement)
         return ""
 
-    def _gang(self, job: PendingJob) -> Message:
+    def _gang(self, job: PendingJob) -> messages.GangPlacement:
         gang = message("GangPlacement", job_uid=job.uid, placements=self._placed[job].values())
         gang.generation, gang.attempt = job.message.generation, job.message.status.attempt
         return gang
@@ -254,8 +256,8 @@ def run_round(
     jobs: list[PendingJob],
     now_millis: int,
     placer: Placer,
-    leaving: Sequence[Message] = (),
-) -> list[tuple[PendingJob, Message]]:
+    leaving: Sequence[messages.Allocation] = (),
+) -> list[tuple[PendingJob, messages.GangPlacement]]:
     """Returns the evictions and the complete gangs, and assumes them. With leaving allocations, the one job moves."""
     cache.clock.now_millis = now_millis
     if not leaving:
@@ -298,7 +300,7 @@ def _require_text(reason: object) -> None:
         raise TypeError(f"reason: {type(reason).__name__} (expected: a string)")
 
 
-def _reference(allocation: Message) -> dict[str, object]:
+def _reference(allocation: messages.Allocation) -> dict[str, object]:
     return {"node": allocation.node, "id": allocation.id, "epoch": allocation.epoch}
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from . import messages
 from ._clock import AssignableProperty, Clock
-from ._proto import Message
 
 
 class RunningJob:
@@ -15,7 +15,7 @@ class RunningJob:
     cpu_milli, memory_bytes, device_milli: what those hold together.
     """
 
-    def __init__(self, job: Message, allocations: Iterable[Message], clock: Clock) -> None:
+    def __init__(self, job: messages.Job, allocations: Iterable[messages.Allocation], clock: Clock) -> None:
         self.message = job
         self.uid: str = job.uid
         self.name: str = job.name

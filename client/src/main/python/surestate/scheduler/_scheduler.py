@@ -14,15 +14,17 @@ from contextlib import suppress
 from functools import partial
 
 from .._errors import SurestateError
+from . import messages
 from ._cache import Cache
 from ._clock import Clock
 from ._connection import Connection
 from ._health import HANG_SECONDS, Health
 from ._jobs import PendingJob
 from ._lease import Lease
-from ._proto import Message, enum, message
+from ._proto import enum
 from ._round import Function, printable, run_round
 from ._simulation import simulate
+from .messages import message
 
 _log = logging.getLogger("surestate.scheduler")
 
@@ -42,7 +44,7 @@ _TAKEN = enum("CONFLICT_KIND_TAKEN")
 _RESERVATION = enum("CONFLICT_KIND_RESERVATION")
 _LIMITS = (_RESERVATION, enum("CONFLICT_KIND_QUOTA"), enum("CONFLICT_KIND_CLASS_LIMIT"))
 
-Gangs = list[tuple[PendingJob, Message]]
+Gangs = list[tuple[PendingJob, messages.GangPlacement]]
 
 
 def run(name: str, function: Function) -> None:
@@ -140,7 +142,7 @@ class Scheduler:
         while not self._stopped.is_set():
             request = message("WatchRequest", filter={"jobs": True, "nodes": True, "allocations": True})
             request.resume_token, request.initial_list = token, not token
-            events: list[Message] = []
+            events: list[messages.WatchEvent] = []
             try:
                 for response in self._connection.watch(request):
                     if self._stopped.is_set():
@@ -158,7 +160,7 @@ class Scheduler:
                     raise
                 self._stopped.wait(0.2)
 
-    def _apply(self, events: list[Message], revision: int, listed: bool, wall_offset_millis: int) -> None:
+    def _apply(self, events: list[messages.WatchEvent], revision: int, listed: bool, wall_offset_millis: int) -> None:
         self._clock.wall_offset_millis = wall_offset_millis
         if listed:
             self._cache = Cache(self._name, self._lease.tenant, self._clock)
@@ -191,7 +193,7 @@ class Scheduler:
             self._round_at = min(self._round_at, now + max(wait, _BACKOFF_SECONDS_MIN))
         return wait <= 0 and job.uid not in self._cache.assumed and self._cache.revision >= job._retry_revision
 
-    def _round(self, jobs: list[PendingJob], millis: int, leaving: list[Message]) -> None:
+    def _round(self, jobs: list[PendingJob], millis: int, leaving: list[messages.Allocation]) -> None:
         placer = partial(self._connection.call, "Schedulers/PlaceGang", timeout=_PLACER_SECONDS)
         self._health.begin(jobs, time.monotonic())
         try:
@@ -228,10 +230,10 @@ class Scheduler:
     def _commit(self, gangs: Gangs, revision: int) -> None:
         """On a thread of the pool."""
         request = message("CommitPlanRequest", header={"tenant": gangs[0][0].tenant})
-        plan = {"scheduler": self._name, "seen_revision": revision, "mode": "PLAN_MODE_PER_GROUP"}
-        request.plan.CopyFrom(message("Plan", gangs=[gang for _, gang in gangs], **plan))
+        request.plan.CopyFrom(message("Plan", scheduler=self._name, seen_revision=revision, mode="PLAN_MODE_PER_GROUP"))
+        request.plan.gangs.extend(gang for _, gang in gangs)
         committed: set[int] = set()
-        conflicts: list[Message] = []
+        conflicts: list[messages.PlanConflict] = []
         failure = "its placement was refused"
         try:
             response = self._connection.call("Ledger/CommitPlan", request)
@@ -253,7 +255,12 @@ class Scheduler:
         return []
 
     def _back_off(
-        self, job: PendingJob, gang: Message, conflicts: list[Message], reason: str, unusable: set[str]
+        self,
+        job: PendingJob,
+        gang: messages.GangPlacement,
+        conflicts: list[messages.PlanConflict],
+        reason: str,
+        unusable: set[str],
     ) -> None:
         if not gang.placements:
             _log.info("job %s is not preempted: %s", job.name, reason)
@@ -307,7 +314,7 @@ def _plans(gangs: Gangs) -> Iterator[Gangs]:
         yield plan
 
 
-def _unusable(conflicts: list[Message], reservations: list[set[str]]) -> set[str]:
+def _unusable(conflicts: list[messages.PlanConflict], reservations: list[set[str]]) -> set[str]:
     """The nodes that look free but are not, because of a reservation, a power budget or a fabric pool."""
     nodes: set[str] = set()
     for conflict in conflicts:

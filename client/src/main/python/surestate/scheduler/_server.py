@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._errors import SurestateError, refuse_in_simulation
+from . import messages
 from ._proto import Message, error_code, grpc, message_class, rpc
 
 Metadata = Sequence[tuple[str, str]]
@@ -74,7 +75,7 @@ class Server:
         self._channel.close()
 
 
-def refusal(detail: Message) -> SurestateError:
+def refusal(detail: messages.ErrorDetail) -> SurestateError:
     return SurestateError(
         {
             "code": error_code(detail.code),

@@ -6,8 +6,9 @@ import socket
 import struct
 
 from ._cache import Cache
-from ._proto import Message, message, message_class
+from ._proto import Message, message_class
 from ._round import Function, run_round
+from .messages import message
 
 
 def simulate(path: str, name: str, function: Function) -> None:
@@ -17,7 +18,7 @@ def simulate(path: str, name: str, function: Function) -> None:
         received = simulator.makefile("rb")
 
         def exchange(**fields: object) -> Message | None:
-            sent = message("SchedulerMessage", **fields).SerializeToString()
+            sent = message_class("SchedulerMessage")(**fields).SerializeToString()
             simulator.sendall(struct.pack(">I", len(sent)) + sent)
             length = received.read(4)
             if len(length) < 4:

@@ -9,8 +9,10 @@ import time
 from collections.abc import Iterator
 
 from .._errors import SurestateError
-from ._proto import Message, grpc, message, message_class
+from . import messages
+from ._proto import Message, grpc, message_class
 from ._server import Metadata, Server, refusal
+from .messages import message
 
 REQUEST_BYTES_MAX = 32 << 10
 # With the last command, a message stays below the server's 256 KiB.
@@ -53,7 +55,7 @@ class CommandStream:
             sequence = next(self._sequence)
             self._waiting[sequence] = answer
         millis = max(1, int(timeout * 1000))
-        self._outbox.put(message("StreamedCommand", sequence=sequence, timeout_millis=millis, **{field: request}))
+        self._outbox.put(messages.StreamedCommand(sequence=sequence, timeout_millis=millis, **{field: request}))
         try:
             result = answer.get(timeout=timeout)
         except queue.Empty:

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Maps a message type to its manifest keys, in output order. Immutable.
  *
  * @param entries by lowerCamelCase key
  */
-record MessageSchema(Map<String, Entry> entries) {
+public record MessageSchema(Map<String, Entry> entries) {
     private static final Map<Descriptor, MessageSchema> BY_TYPE = new ConcurrentHashMap<>();
 
     /**
@@ -26,9 +27,14 @@ record MessageSchema(Map<String, Entry> entries) {
      * @param key lowerCamelCase
      * @param parents inlined messages to descend through before {@code field} is reached, outermost first
      */
-    record Entry(String key, List<FieldDescriptor> parents, FieldDescriptor field, ManifestField options) {
-        boolean isMap() {
+    public record Entry(String key, List<FieldDescriptor> parents, FieldDescriptor field, ManifestField options) {
+        public boolean isMap() {
             return options.getAsMap();
+        }
+
+        /** Returns the field that holds the values of a map. */
+        public FieldDescriptor mapValue() {
+            return field.getMessageType().getFields().get(1);
         }
 
         boolean isMessage() {
@@ -43,7 +49,7 @@ record MessageSchema(Map<String, Entry> entries) {
         }
     }
 
-    static MessageSchema of(Descriptor type) {
+    public static MessageSchema of(Descriptor type) {
         return BY_TYPE.computeIfAbsent(type, MessageSchema::create);
     }
 
@@ -81,6 +87,15 @@ record MessageSchema(Map<String, Entry> entries) {
                 .filter(entry -> entry.names().stream()
                         .anyMatch(name -> name.equals(key) || snake(name).equals(key)))
                 .findFirst();
+    }
+
+    /** Lists every key that {@link #find} knows. */
+    List<String> spellings() {
+        return entries.values().stream()
+                .flatMap(entry -> entry.names().stream())
+                .flatMap(name -> Stream.of(name, snake(name)))
+                .distinct()
+                .toList();
     }
 
     private static String snake(String camel) {

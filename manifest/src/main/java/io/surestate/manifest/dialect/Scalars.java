@@ -105,6 +105,11 @@ final class Scalars {
                 && field.getNumber() == Resources.MEMORY_BYTES_FIELD_NUMBER;
     }
 
+    /** Says whether the field also takes the word {@code unlimited}. */
+    static boolean isLimit(FieldDescriptor field) {
+        return unlimited(field).isPresent();
+    }
+
     /** The value that limits nothing, if the field is a limit. */
     private static Optional<Number> unlimited(FieldDescriptor field) {
         if (!field.getContainingType().equals(TenantLimits.getDescriptor())) {

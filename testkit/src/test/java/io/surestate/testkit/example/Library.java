@@ -1,15 +1,12 @@
 package io.surestate.testkit.example;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A scheduler library with its runtime. Python takes the package from a wheel, as users do. */
 enum Library {
@@ -23,8 +20,6 @@ enum Library {
             "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path"));
-
-    private static @Nullable Path wheel;
 
     /** The command that runs the manual's example. */
     List<String> bestFit() throws IOException, InterruptedException {
@@ -62,27 +57,10 @@ enum Library {
         return Stream.concat(
                         Stream.of(
                                 "env",
-                                "PYTHONPATH=" + wheel(),
+                                "PYTHONPATH=" + PythonWheel.file(),
                                 python.toString(),
                                 Repository.file(file).toString()),
                         Stream.of(arguments))
                 .toList();
-    }
-
-    private static synchronized Path wheel() throws IOException, InterruptedException {
-        if (wheel == null) {
-            Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "wheel");
-            Process packer = new ProcessBuilder(java(
-                            Repository.file("dist/src/build/java/Wheel.java").toString(),
-                            Repository.file("").toAbsolutePath().toString(),
-                            "0",
-                            directory.toString()))
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(packer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(packer.waitFor()).as(output).isZero();
-            wheel = directory.resolve("surestate-0-py3-none-any.whl");
-        }
-        return wheel;
     }
 }

@@ -119,6 +119,11 @@ class PythonClientsTest {
     }
 
     @Test
+    void thePackageClosesIdleStreamsAndFollowsItsTokenFile() throws Exception {
+        run(TOOLS.resolve("python"), "-S", "src/test/python/long_lived.py", directory.resolve("token"));
+    }
+
+    @Test
     void thePackageManagesAService() throws Exception {
         run(TOOLS.resolve("python"), "-S", "src/test/python/services.py");
     }

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.example.PythonWheel;
 import io.surestate.testkit.example.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PythonLintTest {
     static final Path TOOLS = Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", ""), "clients/bin");
@@ -21,8 +23,15 @@ class PythonLintTest {
             Repository.file("conf/examples/scheduler").toString();
 
     @Test
-    void thePackageIsTypedAndFormatted() throws Exception {
-        run("mypy", "--strict", "--cache-dir=/dev/null", PACKAGE + "/surestate", SCHEDULER);
+    void thePackageIsTypedAndFormatted(@TempDir Path unpacked) throws Exception {
+        run("python", "-m", "zipfile", "--extract", PythonWheel.file().toString(), unpacked.toString());
+        run(
+                "mypy",
+                "--strict",
+                "--cache-dir=/dev/null",
+                unpacked + "/surestate",
+                SCHEDULER,
+                "src/test/python/typed_program.py");
         run("ruff", "check", "--no-cache", PACKAGE, SCHEDULER);
         run("ruff", "format", "--no-cache", "--diff", PACKAGE);
     }
