@@ -158,6 +158,21 @@
               </target>
             </configuration>
           </execution>
+          <!-- A client needs this message to read the details of an error, and protoc does not bring it. -->
+          <execution>
+            <id>imported-protos</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <target>
+                <unzip dest="${project.build.directory}/imported-protos" src="${com.google.api.grpc:proto-google-common-protos:jar}">
+                  <patternset includes="google/rpc/status.proto" />
+                </unzip>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>release-files</id>
             <goals>

@@ -28,12 +28,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- Compiled descriptors have no comments, so schemas take them from these. -->
+      <resource>
+        <directory>src/main/protobuf</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
@@ -45,7 +51,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>generate-java</id>
+            <id>messages-and-stubs</id>
             <goals>
               <goal>generate</goal>
             </goals>
@@ -115,6 +121,10 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

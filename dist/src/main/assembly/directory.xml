@@ -44,6 +44,10 @@
       <outputDirectory>proto</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/imported-protos</directory>
+      <outputDirectory>proto</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
@@ -58,6 +62,18 @@
     </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>../client/target/surestate-client-${project.version}-javadoc.jar</source>
+      <outputDirectory>java</outputDirectory>
+    </file>
+    <file>
+      <source>../client/target/surestate-client-${project.version}-sources.jar</source>
+      <outputDirectory>java</outputDirectory>
+    </file>
+    <file>
+      <source>../proto/target/surestate-proto-${project.version}-sources.jar</source>
+      <outputDirectory>java</outputDirectory>
+    </file>
     <file>
       <source>../README.md</source>
     </file>

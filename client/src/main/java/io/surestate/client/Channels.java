@@ -6,8 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.surestate.api.Headers;
@@ -46,8 +44,13 @@ final class Channels implements AutoCloseable {
         this.clock = clock;
         reloadedNanos = clock.nanos();
         presented = credentials.store().flatMap(TlsStore::certificate);
-        eventLoop = new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory("surestate-client", true), NioIoHandler.newFactory());
+        eventLoop = newEventLoop(threads);
+    }
+
+    /** The successor of this class is missing in Netty 4.1, which Spring Boot 3 and Spark 4.0 impose on their libraries. */
+    @SuppressWarnings("deprecation")
+    private static EventLoopGroup newEventLoop(int threads) {
+        return new io.netty.channel.nio.NioEventLoopGroup(threads, new DefaultThreadFactory("surestate-client", true));
     }
 
     /** The channel to {@code endpoint}, ready to connect at once even if it just failed. */
