@@ -20,15 +20,26 @@ def keys(value: Any) -> Any:
     return [keys(item) for item in value] if isinstance(value, list) else None
 
 
+def plain(value: Any) -> Any:
+    """As to_dict, which leaves out the keys that are read-only."""
+    if hasattr(value, "actual_instance"):
+        return plain(value.actual_instance)
+    if hasattr(value, "model_fields_set"):
+        fields = type(value).model_fields.items()
+        return {field.alias or name: plain(item) for name, field in fields if (item := getattr(value, name)) is not None}
+    return [plain(item) for item in value] if isinstance(value, list) else value
+
+
 def call(operation: str, *arguments: Any, **options: Any) -> Any:
     reply = getattr(api, operation + "_with_http_info")(*arguments, **options)
-    assert keys(reply.data.to_dict()) == keys(json.loads(reply.raw_data)), (operation, reply.raw_data)
+    assert keys(plain(reply.data)) == keys(json.loads(reply.raw_data)), (operation, reply.raw_data)
     return reply.data
 
 
-manifest = {"name": "generated", "framework": "jax", "scheduler": "none", "resources": {"cpu": "1"}, "command": "true"}
+manifest = {"name": "generated", "framework": "jax", "scheduler": "none", "resources": {"cpu": 1, "memory": "1Gi"}, "command": "true"}
 job = call("submit_job", generated.JobManifest.from_dict(manifest), idempotency_key="generated")
 assert call("get_job", job.uid).groups[0].command == ["sh", "-c", "true"]
+assert job.groups[0].resources.to_dict() == {"cpu": "1", "memory": "1Gi"}
 assert call("list_jobs", phases=[generated.JobPhase.PENDING]).jobs[0].labels == {"framework": "jax"}
 assert call("get_outcome", "generated").job.uid == job.uid
 cancelled = call("cancel_job", job.name, cancel_job_body=generated.CancelJobBody(reason="done"))

@@ -2,6 +2,7 @@ package io.surestate.manifest.dialect;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import io.surestate.api.v1.JobManifest;
+import io.surestate.api.v1.Unit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,14 @@ public record AcceptedKey(String name, Optional<MessageSchema.Entry> entry, bool
             keys.add(new AcceptedKey(name, Optional.of(entry), alsoText));
         }
         return keys;
+    }
+
+    /** Says whether an amount may be a number as well as text. The other units need a suffix. */
+    public static boolean takesNumbers(Unit unit) {
+        return switch (unit) {
+            case UNIT_CPU, UNIT_SHARE, UNIT_BYTES, UNIT_WATTS -> true;
+            case UNIT_BIT_RATE, UNIT_DURATION, UNIT_INSTANT, UNIT_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
     }
 
     /** Says whether the reader skips the key with any value. */

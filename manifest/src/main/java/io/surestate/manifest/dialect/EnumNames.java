@@ -29,7 +29,7 @@ public final class EnumNames {
     }
 
     /** Lists the accepted names. */
-    static List<String> known(EnumDescriptor type) {
+    public static List<String> known(EnumDescriptor type) {
         return type.getValues().stream()
                 .map(EnumNames::shortName)
                 .filter(name -> !name.equals(UNSPECIFIED))

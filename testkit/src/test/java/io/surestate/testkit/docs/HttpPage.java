@@ -22,7 +22,7 @@ final class HttpPage {
                                 operation.get("summary").asText(),
                                 query(operation),
                                 body(api, operation),
-                                operation.get("description").asText().replace("Roles: ", "")))
+                                operation.get("description").asText().replaceAll("(?s).*Roles: ", "")))
                         .append(" |\n")));
         return text.toString();
     }

@@ -12,6 +12,7 @@ import io.surestate.api.v1.ManifestField;
 import io.surestate.api.v1.Options;
 import io.surestate.api.v1.Unit;
 import io.surestate.manifest.dialect.EnumNames;
+import io.surestate.manifest.dialect.ProtoComments;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,15 +26,16 @@ import java.util.stream.Collectors;
 /** The job file reference, from the protobuf descriptors and the comments in their sources. One thread. */
 final class JobPage {
     private final Page page = new Page("Job file reference", "the comments in job.proto and resources.proto");
+    private final ProtoComments comments = new ProtoComments();
     private final List<Descriptor> sections = new ArrayList<>(List.of(Job.getDescriptor()));
 
     private JobPage() {}
 
-    static String generate() throws IOException {
+    static String generate() {
         return new JobPage().text();
     }
 
-    private String text() throws IOException {
+    private String text() {
         page.block("""
         A job file is YAML or JSON of at most 1 MiB, without YAML aliases. Unknown keys are errors. Fields that
         Surestate writes, such as `uid` and `status`, are ignored on input. Zero or an empty string selects the default, unless a key's range includes it.
@@ -56,7 +58,7 @@ final class JobPage {
         return page.text();
     }
 
-    private void fields(Descriptor message) throws IOException {
+    private void fields(Descriptor message) {
         for (FieldDescriptor field : message.getFields()) {
             ManifestField options = field.getOptions().getExtension(Options.manifest);
             if (options.getInlined()) {
@@ -101,13 +103,13 @@ final class JobPage {
                 : List.of();
     }
 
-    private static String description(FieldDescriptor field) throws IOException {
+    private String description(FieldDescriptor field) {
         List<String> lines = new ArrayList<>();
-        lines.add(Page.described(field.getFullName(), comment(field.getContainingType(), field.getName()))
+        lines.add(Page.described(field.getFullName(), comments.of(field))
                 + rules(DeclaredField.declarationOf(field)));
         for (EnumValueDescriptor value : values(field)) {
             String comment =
-                    (comment(value.getType(), value.getName()) + rules(DeclaredField.declarationOf(value))).strip();
+                    (comments.of(value) + rules(DeclaredField.declarationOf(value))).strip();
             if (!comment.isEmpty()) {
                 lines.add(Page.code(EnumNames.shortName(value)) + ": " + comment);
             }
@@ -122,19 +124,5 @@ final class JobPage {
                     case WHILE_LIVE -> " It can be changed until the job ends.";
                     default -> "";
                 };
-    }
-
-    /** Compiled descriptors carry no comments, so this reads the source. */
-    private static String comment(GenericDescriptor type, String member) throws IOException {
-        String source = Files.readString(
-                Repository.file("proto/src/main/protobuf/" + type.getFile().getName()));
-        Matcher found = Pattern.compile("(?m)((?:^ *//.*\\n)*)^ *(?:[\\w.]+ )*" + member + " = \\d")
-                .matcher(source);
-        return found.find(source.indexOf(" " + type.getName() + " {"))
-                ? found.group(1)
-                        .replaceAll("(?m)^ *// ?", "")
-                        .replace('\n', ' ')
-                        .strip()
-                : "";
     }
 }

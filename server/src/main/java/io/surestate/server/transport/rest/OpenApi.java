@@ -6,11 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Descriptors.Descriptor;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.JobManifest;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.ProblemDetails;
 import io.surestate.manifest.dialect.JsonSchemas;
+import io.surestate.manifest.dialect.ProtoComments;
 import io.surestate.server.api.Permission;
 import io.surestate.server.transport.http.JsonReplies;
 import java.nio.ByteBuffer;
@@ -23,13 +26,16 @@ import java.util.stream.Collectors;
 
 /** The OpenAPI document, derived from the routes and the protobuf descriptors. */
 public final class OpenApi {
-    private final JsonSchemas schemas = new JsonSchemas();
+    private final JsonSchemas schemas;
+    private final ProtoComments comments = new ProtoComments();
 
-    private OpenApi() {}
+    private OpenApi(List<Route<?, ?>> routes) {
+        schemas = new JsonSchemas(routes.stream().flatMap(route -> bodyType(route).stream()).toList());
+    }
 
     /** JSON in UTF-8. */
     public static ByteBuffer document(List<Route<?, ?>> routes) {
-        return ByteBuffer.wrap(new OpenApi().build(routes).toPrettyString().getBytes(UTF_8))
+        return ByteBuffer.wrap(new OpenApi(routes).build(routes).toPrettyString().getBytes(UTF_8))
                 .asReadOnlyBuffer();
     }
 
@@ -40,7 +46,15 @@ public final class OpenApi {
                 .put("version", "v1")
                 .put(
                         "description",
-                        "Fields that are zero or empty are left out. Requests may give amounts of CPU and bytes as numbers too.");
+                        "Fields that are zero or empty are left out. Replies give every amount as text.");
+        ArrayNode servers = root.putArray("servers");
+        servers.addObject().put("url", "/").put("description", "The server that has sent this document");
+        ObjectNode variables = servers.addObject()
+                .put("url", "https://{host}:{port}")
+                .put("description", "Any server of a secured cluster")
+                .putObject("variables");
+        variables.putObject("host").put("default", "localhost");
+        variables.putObject("port").put("default", "7302");
         root.putArray("security").addObject().putArray("bearer");
         ObjectNode paths = root.putObject("paths");
         for (Route<?, ?> route : routes) {
@@ -49,12 +63,7 @@ public final class OpenApi {
             operation
                     .put("operationId", route.operationId)
                     .put("summary", route.summary)
-                    .put(
-                            "description",
-                            "Roles: "
-                                    + Permission.of(route.rpc).roles().stream()
-                                            .map(Roles::name)
-                                            .collect(Collectors.joining(", ")));
+                    .put("description", description(route));
             parameters(route, operation.putArray("parameters"));
             body(route)
                     .ifPresent(schema -> content(
@@ -73,9 +82,21 @@ public final class OpenApi {
         return root;
     }
 
+    private String description(Route<?, ?> route) {
+        String comment = route.rpc.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier declared
+                ? comments.of(declared.getMethodDescriptor())
+                : "";
+        String roles = Permission.of(route.rpc).roles().stream().map(Roles::name).collect(Collectors.joining(", "));
+        return (comment + "\n\nRoles: " + roles).strip();
+    }
+
     private void parameters(Route<?, ?> route, ArrayNode list) {
-        route.parameters.forEach((name, path) ->
-                parameter(list, name, route.variables.contains(name) ? "path" : "query", schemas.of(path.field())));
+        route.parameters.forEach((name, path) -> {
+            ObjectNode parameter = parameter(list, name, route.variables.contains(name) ? "path" : "query", schemas.of(path.field()));
+            if (!comments.of(path.field()).isEmpty()) {
+                parameter.put("description", comments.of(path.field()));
+            }
+        });
         if (route.has("header")) {
             parameter(list, RequestBinder.IDEMPOTENCY_KEY, "header", text());
         }
@@ -91,8 +112,8 @@ public final class OpenApi {
         }
     }
 
-    private static void parameter(ArrayNode list, String name, String in, ObjectNode schema) {
-        list.addObject()
+    private static ObjectNode parameter(ArrayNode list, String name, String in, ObjectNode schema) {
+        return list.addObject()
                 .put("name", name)
                 .put("in", in)
                 .put("required", in.equals("path"))
@@ -104,12 +125,18 @@ public final class OpenApi {
         route.parameters
                 .values()
                 .forEach(path -> elsewhere.add(path.steps().get(0).getJsonName()));
+        return bodyType(route)
+                .map(type -> route.body == Route.Body.ARGUMENTS
+                        ? schemas.of(type, route.operationId + "Body", elsewhere)
+                        : schemas.of(type));
+    }
+
+    private static Optional<Descriptor> bodyType(Route<?, ?> route) {
         return switch (route.body) {
             case NONE -> Optional.empty();
-            case JOB -> Optional.of(schemas.of(JobManifest.getDescriptor()));
-            case PLAN -> Optional.of(schemas.of(Plan.getDescriptor()));
-            case ARGUMENTS ->
-                Optional.of(schemas.of(route.preset.getDescriptorForType(), route.operationId + "Body", elsewhere));
+            case JOB -> Optional.of(JobManifest.getDescriptor());
+            case PLAN -> Optional.of(Plan.getDescriptor());
+            case ARGUMENTS -> Optional.of(route.preset.getDescriptorForType());
         };
     }
 
