@@ -53,6 +53,7 @@ spec:
                   description: 3 or 5, or 1 for a trial.
                   type: integer
                   format: int32
+                  enum: [1, 3, 5]
                   default: 3
                 storage:
                   description: The volume of each server.

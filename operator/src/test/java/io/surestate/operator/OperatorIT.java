@@ -147,9 +147,9 @@ class OperatorIT {
     void aWrongSpecIsAConditionAndRestartsNothing() {
         List<String> pods = serverPods();
 
-        site.change("{'servers':2}");
-        assertThat(site.awaitReason("Degraded", "InvalidSpec")).contains("expected: 3 or 5");
-        site.change("{'servers':3,'version':'9.9.9'}");
+        site.change("{'server':{'config':{'dataDir':'/other'}}}");
+        assertThat(site.awaitReason("Degraded", "InvalidSpec")).contains("the operator sets this key");
+        site.change("{'server':{'config':{'dataDir':null}},'version':'9.9.9'}");
         assertThat(site.awaitReason("Degraded", "UnknownVersion")).contains("upgrade the operator first");
         site.change("{'version':'" + Site.PREVIOUS + "'}");
         assertThat(site.awaitReason("Degraded", "DowngradeRefused")).contains("Set spec.version to " + Site.CURRENT);
@@ -182,7 +182,7 @@ class OperatorIT {
         site.apply("SurestateJob", "stray", "{clusterName: mian, command: [echo]}");
         assertThat(site.awaitReason(SurestateJob.class, "stray", "Synced", "ClusterNotFound"))
                 .contains("mian");
-        Map.of("comand", "[echo]", "labels", "3", "name", "other").forEach((key, value) -> {
+        Map.of("timeLimit", "soon", "resources", "{memory: lots}").forEach((key, value) -> {
             site.apply("SurestateJob", "typo", "{clusterName: main, command: [echo], " + key + ": " + value + "}");
             assertThat(site.awaitReason(SurestateJob.class, "typo", "Synced", "InvalidSpec"))
                     .contains(key);
@@ -316,9 +316,9 @@ class OperatorIT {
                 "{clusterName: main, groups: [{name: main, command: [sh, -c, 'test $T = s3cret'], secrets: [{name: hub, key: token, env: T}]}]}");
         site.awaitReason(SurestateJob.class, "reader", "Complete", "Succeeded");
 
-        site.apply("SurestateTenant", "vision", "{clusterName: main, wieght: 3}");
+        site.apply("SurestateTenant", "vision", "{clusterName: main, weight: '1.5'}");
         assertThat(site.awaitReason(ConfigKinds.SurestateTenant.class, "vision", "Synced", "InvalidSpec"))
-                .contains("wieght");
+                .contains("weight");
         Map.of(
                         "Tenant",
                         "weight: 3",

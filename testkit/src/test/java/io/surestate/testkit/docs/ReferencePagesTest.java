@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Fails if a page in {@code docs/reference} is stale. With {@code -Ddocs.write} it rewrites the pages. */
+/** Fails if a page in {@code docs/reference} or a custom resource is stale. With {@code -Ddocs.write} it rewrites them. */
 class ReferencePagesTest {
     @Test
     void configurationIsCurrent() throws IOException {
@@ -42,6 +42,12 @@ class ReferencePagesTest {
     @Test
     void metricsAreCurrent() throws IOException {
         check("metrics.md", MetricsPage.generate());
+    }
+
+    @Test
+    void customResourcesAreCurrent() throws IOException {
+        check(Repository.file("operator/chart/crds/jobs.yaml"), CustomResources.jobs());
+        check(Repository.file("operator/chart/crds/resource-kinds.yaml"), CustomResources.resourceKinds());
     }
 
     @Test
@@ -112,7 +118,10 @@ class ReferencePagesTest {
     }
 
     private static void check(String name, String generated) throws IOException {
-        Path file = Repository.file("docs/reference/" + name);
+        check(Repository.file("docs/reference/" + name), generated);
+    }
+
+    private static void check(Path file, String generated) throws IOException {
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(file, generated);
         }
