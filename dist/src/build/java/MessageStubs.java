@@ -29,8 +29,15 @@ final class MessageStubs {
         MessageStubs stubs = new MessageStubs(files);
         files.forEach(file -> file.getEnumTypes().forEach(stubs::constants));
         files.forEach(file -> file.getMessageTypes().forEach(stubs::messageClass));
-        files.forEach(file -> file.getMessageTypes().forEach(stubs::overload));
         return stubs.text.toString();
+    }
+
+    /** Returns a signature of the function {@code message} for each name that it takes. */
+    static String overloads(List<FileDescriptor> files) {
+        return files.stream()
+                .flatMap(file -> file.getMessageTypes().stream())
+                .map(MessageStubs::overload)
+                .collect(joining());
     }
 
     private void constants(EnumDescriptor type) {
@@ -47,7 +54,7 @@ final class MessageStubs {
         text.append("\n_%sKeys: _t.TypeAlias = _Keyed[%s]\n".formatted(type.getName(), Python.literal(fields.stream())));
         text.append("class %s(%s):\n".formatted(type.getName(), base(type)));
         named(type).forEach(this::attribute);
-        text.append("    def __init__(self, /%s) -> None: ...\n".formatted(keywords(type)));
+        text.append("    def __init__(self, /%s) -> None: ...\n".formatted(keywords(type, "")));
         text.append("    def HasField(self, name: %s, /) -> _b.bool: ...\n"
                 .formatted(Python.literal(Stream.concat(present, oneofs.stream()))));
         text.append("    def ClearField(self, name: %s, /) -> None: ...\n"
@@ -83,15 +90,15 @@ final class MessageStubs {
         }
     }
 
-    private void overload(Descriptor type) {
-        text.append("@_t.overload\ndef message(_name: %s, /%s) -> %s: ...\n"
-                .formatted(
-                        Python.literal(Stream.of(type.getName(), type.getFullName())), keywords(type), type.getName()));
+    private static String overload(Descriptor type) {
+        String names = Python.literal(Stream.of(type.getName(), type.getFullName()));
+        return "@_t.overload\ndef message(_name: %s, /%s) -> _m.%s: ...\n"
+                .formatted(names, keywords(type, "_m."), type.getName());
     }
 
-    private static String keywords(Descriptor type) {
+    private static String keywords(Descriptor type, String module) {
         String all = named(type)
-                .map(field -> ", %s: %s | None = ...".formatted(field.getName(), argument(field)))
+                .map(field -> ", %s: %s | None = ...".formatted(field.getName(), argument(field, module)))
                 .collect(joining());
         return all.isEmpty() ? "" : ", *" + all;
     }
@@ -100,10 +107,10 @@ final class MessageStubs {
         return type.getFields().stream().filter(field -> Python.isName(field.getName()));
     }
 
-    private static String argument(FieldDescriptor field) {
+    private static String argument(FieldDescriptor field, String module) {
         String one =
                 switch (field.getJavaType()) {
-                    case MESSAGE -> value(field) + " | _" + value(field) + "Keys";
+                    case MESSAGE -> module + value(field) + " | " + module + "_" + value(field) + "Keys";
                     case ENUM -> "_b.int | _b.str";
                     default -> value(field);
                 };

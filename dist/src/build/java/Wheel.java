@@ -51,6 +51,9 @@ public final class Wheel {
         files.put(
                 "surestate/scheduler/messages.pyi",
                 lines(Files.readString(stubs.resolve("messages.pyi")), MessageStubs.of(api)));
+        files.put(
+                "surestate/scheduler/_message.pyi",
+                lines(Files.readString(stubs.resolve("_message.pyi")), MessageStubs.overloads(api)));
         files.put("surestate/_types.pyi", lines(Files.readString(stubs.resolve("_types.pyi")), JsonStubs.all()));
         files.put(info + "LICENSE", Files.readAllBytes(repository.resolve("LICENSE")));
         files.put(

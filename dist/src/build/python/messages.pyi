@@ -5,6 +5,7 @@ import typing as _t
 from typing_extensions import Self as _Self
 
 from .._types import _Keyed
+from ._message import message as message
 
 _T = _t.TypeVar("_T")
 _Response = _t.TypeVar("_Response", covariant=True)

@@ -1,6 +1,7 @@
 """Submits jobs from several threads, and prints how the commands travelled and what became of their outcomes."""
 
 import collections
+import os
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -59,3 +60,11 @@ with Connection() as connection, ThreadPoolExecutor(16) as threads:
         for one in request_ids[:32]
     ]
     print("streamed:", sorted(streamed), "acknowledged:", 5 in states)
+
+    watch = connection.watch(message("WatchRequest", filter={"holds": True}))
+    next(watch)
+    rest = threads.submit(list, watch)
+    while not rest.done() and not watch._items.gi_running:
+        os.sched_yield()
+    watch.close()
+    assert not any(response.events for response in rest.result())

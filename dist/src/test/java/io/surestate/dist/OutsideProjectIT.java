@@ -94,7 +94,7 @@ class OutsideProjectIT {
             google       | google:26.97.0                                  | client             | protobuf-java-4.33       | Calls
             google-boot  | google:26.97.0 boot:3.5.0                       | webflux client     | netty-handler-4.1.121    | InSpring
             spark-4-0    |                                                 | spark:4.0.0 client | netty-handler-4.1.118    | InSpark
-            spark-second | netty:4.1.118.Final                             | client spark:4.0.5 | netty-handler-4.1.118    | InSpark
+            spark-second |                                                 | client spark:4.0.5 | netty-handler-4.1.118    | InSpark
             spark-4-3    |                                                 | spark:4.3.0 client | netty-handler-4.2.13     | InSpark
             """)
     void theClientWorks(String name, String boms, String dependencies, String jar, String main) throws IOException {
