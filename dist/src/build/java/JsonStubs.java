@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /** Writes the dictionaries of {@code _types.pyi}: the JSON of the HTTP API, and the keywords that describe a job or a service. */
 final class JsonStubs {
     /** A job or task of a watch is passed to the same methods as one that was read, so it has the same type. */
-    private static final Map<Descriptor, Descriptor> WIDER =
-            Map.of(Job.getDescriptor(), JobResource.getDescriptor(), Task.getDescriptor(), TaskResource.getDescriptor());
+    private static final Map<Descriptor, Descriptor> WIDER = Map.of(
+            Job.getDescriptor(), JobResource.getDescriptor(), Task.getDescriptor(), TaskResource.getDescriptor());
 
     private final Map<String, String> definitions = new TreeMap<>();
 
@@ -32,7 +32,11 @@ final class JsonStubs {
 
     static String all() {
         JsonStubs stubs = new JsonStubs();
-        Stream.of(Job.getDescriptor(), Service.getDescriptor(), ReplicaEndpoint.getDescriptor(), WatchEvent.getDescriptor())
+        Stream.of(
+                        Job.getDescriptor(),
+                        Service.getDescriptor(),
+                        ReplicaEndpoint.getDescriptor(),
+                        WatchEvent.getDescriptor())
                 .forEach(stubs::result);
         stubs.keywords("JobKeywords", JobManifest.getDescriptor());
         stubs.keywords("ServiceKeywords", Service.getDescriptor());

@@ -51,7 +51,8 @@ final class MessageStubs {
                 type.getRealOneofs().stream().map(OneofDescriptor::getName).toList();
         Stream<String> present =
                 type.getFields().stream().filter(FieldDescriptor::hasPresence).map(FieldDescriptor::getName);
-        text.append("\n_%sKeys: _t.TypeAlias = _Keyed[%s]\n".formatted(type.getName(), Python.literal(fields.stream())));
+        text.append(
+                "\n_%sKeys: _t.TypeAlias = _Keyed[%s]\n".formatted(type.getName(), Python.literal(fields.stream())));
         text.append("class %s(%s):\n".formatted(type.getName(), base(type)));
         named(type).forEach(this::attribute);
         text.append("    def __init__(self, /%s) -> None: ...\n".formatted(keywords(type, "")));
@@ -108,12 +109,11 @@ final class MessageStubs {
     }
 
     private static String argument(FieldDescriptor field, String module) {
-        String one =
-                switch (field.getJavaType()) {
-                    case MESSAGE -> module + value(field) + " | " + module + "_" + value(field) + "Keys";
-                    case ENUM -> "_b.int | _b.str";
-                    default -> value(field);
-                };
+        String one = switch (field.getJavaType()) {
+            case MESSAGE -> module + value(field) + " | " + module + "_" + value(field) + "Keys";
+            case ENUM -> "_b.int | _b.str";
+            default -> value(field);
+        };
         return field.isRepeated() ? "_t.Iterable[" + one + "]" : one;
     }
 

@@ -104,7 +104,8 @@ class OutsideProjectIT {
                         .replace("@boms@", boms == null ? "" : declare(boms, "<type>pom</type><scope>import</scope>"))
                         .replace("@dependencies@", declare(dependencies, "")));
         run("mvn -B -q -f %s -Dmaven.repo.local=%s -Dmdep.outputFile=class-path %s"
-                .formatted(name, REPOSITORY, "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
+                .formatted(
+                        name, REPOSITORY, "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
         String classPath = name + ":" + Files.readString(directory.resolve(name + "/class-path"));
         run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d %s -cp %s -sourcepath %s %3$s/%s.java"
                 .formatted(name, classPath, PROJECT, main));
@@ -126,7 +127,8 @@ class OutsideProjectIT {
         "proto, -sources.jar, io/surestate/api/v1/Job.java"
     })
     void theDistributionHasSourcesAndJavadoc(String module, String suffix, String entry) throws IOException {
-        try (ZipFile jar = new ZipFile(INSTALLED.resolve("java/" + file(module, suffix)).toFile())) {
+        try (ZipFile jar =
+                new ZipFile(INSTALLED.resolve("java/" + file(module, suffix)).toFile())) {
             assertThat(jar.getEntry(entry)).isNotNull();
         }
     }

@@ -95,8 +95,9 @@ class SchemasIT {
 
     @Test
     void kubectlExplainsTheFieldsOfAJob() {
-        Site.eventually().untilAsserted(() -> assertThat(plane.kubectl("explain surestatejob.spec.groups.command"))
-                .contains("Program and arguments"));
+        Site.eventually()
+                .untilAsserted(() -> assertThat(plane.kubectl("explain surestatejob.spec.groups.command"))
+                        .contains("Program and arguments"));
         assertThat(plane.kubectl("explain surestatejob.spec")).contains("timeLimit", "resources");
     }
 

@@ -47,7 +47,8 @@ public final class JsonSchemas {
     /** A reference to the schema of a message, without the keys in {@code omitted}. */
     public ObjectNode of(Descriptor type, String name, Set<String> omitted) {
         if (!components.has(name)) {
-            ObjectNode schema = describe(components.putObject(name), comments.of(type)).put("type", "object");
+            ObjectNode schema =
+                    describe(components.putObject(name), comments.of(type)).put("type", "object");
             boolean isShortForm = type.equals(JobManifest.getDescriptor());
             boolean isSent = isShortForm || sent.contains(type);
             ObjectNode properties = schema.putObject("properties");
@@ -124,7 +125,9 @@ public final class JsonSchemas {
     }
 
     private ObjectNode either(ObjectNode first, ObjectNode second) {
-        return components.objectNode().set("oneOf", components.arrayNode().add(first).add(second));
+        return components
+                .objectNode()
+                .set("oneOf", components.arrayNode().add(first).add(second));
     }
 
     private static ObjectNode describe(ObjectNode schema, String comment) {

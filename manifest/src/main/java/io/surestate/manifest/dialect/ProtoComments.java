@@ -30,21 +30,25 @@ public final class ProtoComments {
     /** Returns the comment as one line, which is empty if there is none. */
     public String of(GenericDescriptor declaration) {
         return Objects.requireNonNull(
-                files.computeIfAbsent(declaration.getFile(), ProtoComments::parse).get(declaration.getFullName()),
+                files.computeIfAbsent(declaration.getFile(), ProtoComments::parse)
+                        .get(declaration.getFullName()),
                 declaration.getFullName());
     }
 
     /** Returns the comment of a field, or else that of its message type. */
     public String describe(FieldDescriptor field) {
         String own = of(field);
-        return own.isEmpty() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE ? of(field.getMessageType()) : own;
+        return own.isEmpty() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                ? of(field.getMessageType())
+                : own;
     }
 
     /** Returns the comment of an enum, and then a line for each value that has one. */
     public String withValues(EnumDescriptor type) {
         StringBuilder text = new StringBuilder(of(type)).append('\n');
         type.getValues().stream()
-                .filter(value -> EnumNames.known(type).contains(EnumNames.shortName(value)) && !of(value).isEmpty())
+                .filter(value -> EnumNames.known(type).contains(EnumNames.shortName(value))
+                        && !of(value).isEmpty())
                 .forEach(value -> text.append("\n* `" + EnumNames.shortName(value) + "`: " + of(value)));
         return text.toString().strip();
     }
@@ -70,7 +74,8 @@ public final class ProtoComments {
                     scopes.push(block.group(1).matches("oneof|extend") ? scopes.element() : name);
                 }
             } else if (member.matches()) {
-                comments.put(scopes.element() + "." + Objects.requireNonNullElse(member.group(1), member.group(2)), comment);
+                comments.put(
+                        scopes.element() + "." + Objects.requireNonNullElse(member.group(1), member.group(2)), comment);
             } else if (line.equals("}")) {
                 scopes.pop();
             }

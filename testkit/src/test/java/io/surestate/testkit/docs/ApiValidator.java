@@ -30,7 +30,8 @@ public final class ApiValidator {
     public JsonNode operation(String method, String path) {
         return document.get("paths")
                 .propertyStream()
-                .filter(route -> path.matches(route.getKey().replaceAll("\\{\\w+}", "[^/:]+")) && route.getValue().has(method))
+                .filter(route -> path.matches(route.getKey().replaceAll("\\{\\w+}", "[^/:]+"))
+                        && route.getValue().has(method))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(method + " " + path + ": no such route"))
                 .getValue()
@@ -41,6 +42,8 @@ public final class ApiValidator {
         ObjectNode root = ((ObjectNode) schema).objectNode();
         root.putArray("allOf").add(schema);
         root.set("components", document.get("components"));
-        return FACTORY.getSchema(root).validate(value).stream().map(ValidationMessage::getMessage).toList();
+        return FACTORY.getSchema(root).validate(value).stream()
+                .map(ValidationMessage::getMessage)
+                .toList();
     }
 }

@@ -96,6 +96,10 @@ final class CustomResources {
         String singular = "surestate" + name.toLowerCase(Locale.ROOT);
         String plural = singular + (singular.endsWith("ss") ? "es" : singular.endsWith("s") ? "" : "s");
         return DEFINITION.formatted(
-                name, plural, columns.indent(8), description, new StructuralSchema().spec(spec).indent(16));
+                name,
+                plural,
+                columns.indent(8),
+                description,
+                new StructuralSchema().spec(spec).indent(16));
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import com.google.protobuf.Descriptors.GenericDescriptor;
 import io.surestate.api.field.DeclaredField;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobField;
@@ -13,14 +12,9 @@ import io.surestate.api.v1.Options;
 import io.surestate.api.v1.Unit;
 import io.surestate.manifest.dialect.EnumNames;
 import io.surestate.manifest.dialect.ProtoComments;
-import io.surestate.testkit.example.Repository;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The job file reference, from the protobuf descriptors and the comments in their sources. One thread. */
@@ -105,11 +99,9 @@ final class JobPage {
 
     private String description(FieldDescriptor field) {
         List<String> lines = new ArrayList<>();
-        lines.add(Page.described(field.getFullName(), comments.of(field))
-                + rules(DeclaredField.declarationOf(field)));
+        lines.add(Page.described(field.getFullName(), comments.of(field)) + rules(DeclaredField.declarationOf(field)));
         for (EnumValueDescriptor value : values(field)) {
-            String comment =
-                    (comments.of(value) + rules(DeclaredField.declarationOf(value))).strip();
+            String comment = (comments.of(value) + rules(DeclaredField.declarationOf(value))).strip();
             if (!comment.isEmpty()) {
                 lines.add(Page.code(EnumNames.shortName(value)) + ": " + comment);
             }

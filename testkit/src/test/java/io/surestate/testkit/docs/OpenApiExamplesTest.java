@@ -11,7 +11,6 @@ import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,19 +41,16 @@ class OpenApiExamplesTest {
     static void read() throws IOException {
         document = ApiDocument.read();
         validator = new ApiValidator(document);
-        try (Stream<Path> files = Stream.of("README.md", "docs", "conf/examples").flatMap(OpenApiExamplesTest::walk)) {
-            for (Path file : files.filter(file -> file.toString().matches(".*\\.(md|yaml)")).toList()) {
-                String text = Files.readString(file);
-                PAGES.put(file, file.toString().endsWith(".md") ? text.replace("\\\n", "") : "```yaml\n" + text + "```");
+        for (String root : List.of("README.md", "docs", "conf/examples")) {
+            try (Stream<Path> files = Files.walk(Repository.file(root))) {
+                for (Path file : files.toList()) {
+                    if (file.toString().endsWith(".md")) {
+                        PAGES.put(file, Files.readString(file).replace("\\\n", ""));
+                    } else if (file.toString().endsWith(".yaml")) {
+                        PAGES.put(file, "```yaml\n" + Files.readString(file) + "```");
+                    }
+                }
             }
-        }
-    }
-
-    private static Stream<Path> walk(String root) {
-        try {
-            return Files.walk(Repository.file(root));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
         }
     }
 
@@ -63,7 +59,9 @@ class OpenApiExamplesTest {
         int checked = 0;
         for (Path page : PAGES.keySet()) {
             for (MatchResult call : find(page, "(?m)(?:^api |^curl .*/v1/)([\\w/:.-]+).* -d '(\\{.*?)'")) {
-                JsonNode schema = validator.operation("post", "/v1/" + call.group(1)).at("/requestBody/content/application~1json/schema");
+                JsonNode schema = validator
+                        .operation("post", "/v1/" + call.group(1))
+                        .at("/requestBody/content/application~1json/schema");
                 check(page, schema, YAML.readTree(call.group(2)));
                 checked++;
             }
@@ -77,7 +75,8 @@ class OpenApiExamplesTest {
     void jobsAndResourcesAreValid() throws IOException {
         int checked = 0;
         for (Path page : PAGES.keySet()) {
-            for (MatchResult block : find(page, "(?s)(?:```(?:yaml|json)|<<-? ?'?(?:END|EOF)'?[^\\n]*)\\n(.*?)(?:```|\\n(?:END|EOF))")) {
+            for (MatchResult block :
+                    find(page, "(?s)(?:```(?:yaml|json)|<<-? ?'?(?:END|EOF)'?[^\\n]*)\\n(.*?)(?:```|\\n(?:END|EOF))")) {
                 for (String text : block.group(1).split("(?m)^---$", -1)) {
                     for (String schema : schemasOf(text)) {
                         check(page, reference(schema), YAML.readTree(text));
@@ -93,7 +92,10 @@ class OpenApiExamplesTest {
     @Test
     void theProblemIsValid() throws IOException {
         Path page = Repository.file("docs/use/http.md");
-        check(page, reference("ProblemDetails"), YAML.readTree(find(page, "\\{\"title\".*").get(0).group()));
+        check(
+                page,
+                reference("ProblemDetails"),
+                YAML.readTree(find(page, "\\{\"title\".*").get(0).group()));
 
         assertThat(faults).isEmpty();
     }
@@ -110,8 +112,10 @@ class OpenApiExamplesTest {
     void theDocumentCarriesWhatTheProtosSay() {
         JsonNode schemas = document.at("/components/schemas");
 
-        assertThat(schemas.at("/JobManifest/properties/name/description").asText()).startsWith("Job name: ");
-        assertThat(schemas.at("/JobResource/properties/uid/readOnly").asBoolean()).isTrue();
+        assertThat(schemas.at("/JobManifest/properties/name/description").asText())
+                .startsWith("Job name: ");
+        assertThat(schemas.at("/JobResource/properties/uid/readOnly").asBoolean())
+                .isTrue();
         assertThat(schemas.at("/ErrorCode/description").asText()).contains("`HOLD_OVER`: The hold was");
         assertThat(document.at("/paths/~1v1~1watch/get/description").asText()).startsWith("Every change after");
         assertThat(document.at("/servers/0/url").asText()).isEqualTo("/");
@@ -120,7 +124,8 @@ class OpenApiExamplesTest {
     /** A job that is redacted for another member lacks its command, and a client must still be able to read it. */
     @Test
     void nothingIsRequiredThatAReplyMayLack() {
-        assertThat(document.at("/components/schemas/TaskGroup/required").toString()).isEqualTo("[\"name\"]");
+        assertThat(document.at("/components/schemas/TaskGroup/required").toString())
+                .isEqualTo("[\"name\"]");
     }
 
     private static List<String> schemasOf(String text) {
@@ -149,6 +154,9 @@ class OpenApiExamplesTest {
     }
 
     private static List<MatchResult> find(Path page, String pattern) {
-        return Pattern.compile(pattern).matcher(PAGES.getOrDefault(page, "")).results().toList();
+        return Pattern.compile(pattern)
+                .matcher(PAGES.getOrDefault(page, ""))
+                .results()
+                .toList();
     }
 }

@@ -27,7 +27,11 @@ final class StructuralSchema {
 
     /** The name of an object is in the resource's metadata. */
     String spec(Descriptor type) {
-        return properties(AcceptedKey.of(type).stream().filter(key -> !key.name().equals("name")).toList(), true);
+        return properties(
+                AcceptedKey.of(type).stream()
+                        .filter(key -> !key.name().equals("name"))
+                        .toList(),
+                true);
     }
 
     private String properties(List<AcceptedKey> keys, boolean described) {
@@ -35,7 +39,8 @@ final class StructuralSchema {
     }
 
     private String property(AcceptedKey key, boolean described) {
-        boolean main = key.entry().filter(entry -> entry.key().equals(key.name())).isPresent();
+        boolean main =
+                key.entry().filter(entry -> entry.key().equals(key.name())).isPresent();
         List<String> items = new ArrayList<>();
         if (described && !description(key, main).isEmpty()) {
             items.add("description: " + TextNode.valueOf(description(key, main)));
@@ -46,7 +51,8 @@ final class StructuralSchema {
         }
         String object = (key.alsoText() ? ANY : "type: object") + "\n";
         if (!key.nested().get().isEmpty()) {
-            object += "properties:\n" + properties(key.nested().get(), described && main).indent(2);
+            object += "properties:\n"
+                    + properties(key.nested().get(), described && main).indent(2);
         }
         items.add(key.entry().orElseThrow().field().isRepeated() ? "type: array\nitems:\n" + object.indent(2) : object);
         return name(key) + ":\n" + String.join("\n", items).indent(2);
@@ -94,11 +100,13 @@ final class StructuralSchema {
     private static String scalar(FieldDescriptor field, boolean limit) {
         return switch (field.getJavaType()) {
             case STRING -> "type: string";
-            case INT, LONG -> "x-kubernetes-int-or-string: true, " + words(NUMERAL + (limit ? "|infinite|unlimited" : ""));
+            case INT, LONG ->
+                "x-kubernetes-int-or-string: true, " + words(NUMERAL + (limit ? "|infinite|unlimited" : ""));
             case DOUBLE -> ANY + ", " + SCALAR + ", " + words(NUMERAL);
             case BOOLEAN -> ANY + ", " + SCALAR + ", " + NO_NUMBER + ", " + words("true|false|yes|no|on|off");
             case ENUM -> "type: string, " + words(String.join("|", EnumNames.known(field.getEnumType())));
-            case FLOAT, BYTE_STRING, MESSAGE -> throw new IllegalStateException(field.getFullName() + ": has no written form");
+            case FLOAT, BYTE_STRING, MESSAGE ->
+                throw new IllegalStateException(field.getFullName() + ": has no written form");
         };
     }
 

@@ -21,7 +21,16 @@ public final class PythonWheel {
             String out = directory.toString();
             String sources = Repository.file("dist/src/build/java").toString();
             assertThat(ToolProvider.getSystemJavaCompiler()
-                            .run(null, null, null, "-proc:none", "-d", out, "-sourcepath", sources, sources + "/Wheel.java"))
+                            .run(
+                                    null,
+                                    null,
+                                    null,
+                                    "-proc:none",
+                                    "-d",
+                                    out,
+                                    "-sourcepath",
+                                    sources,
+                                    sources + "/Wheel.java"))
                     .isZero();
             Process packer = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin/java").toString(),

@@ -30,12 +30,14 @@ public final class OpenApi {
     private final ProtoComments comments = new ProtoComments();
 
     private OpenApi(List<Route<?, ?>> routes) {
-        schemas = new JsonSchemas(routes.stream().flatMap(route -> bodyType(route).stream()).toList());
+        schemas = new JsonSchemas(
+                routes.stream().flatMap(route -> bodyType(route).stream()).toList());
     }
 
     /** JSON in UTF-8. */
     public static ByteBuffer document(List<Route<?, ?>> routes) {
-        return ByteBuffer.wrap(new OpenApi(routes).build(routes).toPrettyString().getBytes(UTF_8))
+        return ByteBuffer.wrap(
+                        new OpenApi(routes).build(routes).toPrettyString().getBytes(UTF_8))
                 .asReadOnlyBuffer();
     }
 
@@ -44,9 +46,7 @@ public final class OpenApi {
         root.putObject("info")
                 .put("title", "Surestate")
                 .put("version", "v1")
-                .put(
-                        "description",
-                        "Fields that are zero or empty are left out. Replies give every amount as text.");
+                .put("description", "Fields that are zero or empty are left out. Replies give every amount as text.");
         ArrayNode servers = root.putArray("servers");
         servers.addObject().put("url", "/").put("description", "The server that has sent this document");
         ObjectNode variables = servers.addObject()
@@ -86,13 +86,15 @@ public final class OpenApi {
         String comment = route.rpc.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier declared
                 ? comments.of(declared.getMethodDescriptor())
                 : "";
-        String roles = Permission.of(route.rpc).roles().stream().map(Roles::name).collect(Collectors.joining(", "));
+        String roles =
+                Permission.of(route.rpc).roles().stream().map(Roles::name).collect(Collectors.joining(", "));
         return (comment + "\n\nRoles: " + roles).strip();
     }
 
     private void parameters(Route<?, ?> route, ArrayNode list) {
         route.parameters.forEach((name, path) -> {
-            ObjectNode parameter = parameter(list, name, route.variables.contains(name) ? "path" : "query", schemas.of(path.field()));
+            ObjectNode parameter =
+                    parameter(list, name, route.variables.contains(name) ? "path" : "query", schemas.of(path.field()));
             if (!comments.of(path.field()).isEmpty()) {
                 parameter.put("description", comments.of(path.field()));
             }
