@@ -59,6 +59,7 @@ public final class LedgerRules {
     private final Map<String, Usage> usage = new HashMap<>();
     private final ConsumableRules consumables = new ConsumableRules();
     private final BudgetRules budgets = new BudgetRules();
+    private final MoveWaitRules moveWaits = new MoveWaitRules();
     private final TreeMap<String, Allocation> nominations = new TreeMap<>();
     /** Jobs being stopped; their nominations are for the next attempt. */
     private final Set<String> restarting = new HashSet<>();
@@ -87,8 +88,9 @@ public final class LedgerRules {
         for (Change change : applied.changes()) {
             followJob(change);
             consumables.follow(change);
-            Optional<String> problem =
-                    follow(change, applied.revision(), kinds, touched, made).or(() -> budgets.follow(change));
+            Optional<String> problem = follow(change, applied.revision(), kinds, touched, made)
+                    .or(() -> budgets.follow(change))
+                    .or(() -> moveWaits.follow(change, applied.timeMillis(), nominations.values()));
             if (problem.isPresent()) {
                 return at(applied, problem);
             }
