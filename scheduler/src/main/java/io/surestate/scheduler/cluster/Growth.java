@@ -25,7 +25,9 @@ import io.surestate.statemachine.state.value.PendingJob;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -172,11 +174,13 @@ final class Growth {
         }
         cursor = part.size() < GANGS_PER_TURN ? Optional.empty() : Optional.of(part.get(part.size() - 1));
         wakeAt = cursor.isPresent() ? now : wakeAt;
+        Map<String, Boolean> borrows = new TreeMap<>();
         return part.stream()
                 .map(next -> state.job(next.uid()).orElseThrow())
                 .sorted(Comparator.comparing(
                                 (JobEntry entry) -> -entry.job().getSpec().getPriority())
-                        .thenComparing(entry -> !Claimant.mayGrowWithinGuarantee(tracker, entry.job())))
+                        .thenComparing(entry -> borrows.computeIfAbsent(
+                                entry.job().getUid(), first -> !Claimant.mayGrowWithinGuarantee(tracker, entry.job()))))
                 .toList();
     }
 

@@ -51,7 +51,7 @@ final class FailedClaims {
             return Long.MAX_VALUE;
         }
         boolean current = failure.atRelease() == tracker.releaseCount();
-        boolean waitsForRound = !current && failures >= failuresMax() / 2;
+        boolean waitsForRound = !current && failures >= FAILURES_MIN / 2;
         unfinished |= waitsForRound;
         return current || waitsForRound ? failure.limit() : Long.MAX_VALUE;
     }
