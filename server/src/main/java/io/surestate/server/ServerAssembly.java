@@ -173,7 +173,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new AttestationSubsystem(server, core.agents()),
                 new StagingSubsystem(server, nodes.outputs(), config.dataDir().resolve("uploads")),
                 webhooks,
-                new LedgerSubsystem(server),
+                new LedgerSubsystem(server, core.agents().telemetry(), core.scheduling()::reservations),
                 stalls,
                 new UsageSubsystem(server, core.agents().telemetry(), stalls::annotate, webhooks::send),
                 power,

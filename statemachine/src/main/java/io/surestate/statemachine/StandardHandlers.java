@@ -25,6 +25,7 @@ import io.surestate.statemachine.job.change.SignalJobHandler;
 import io.surestate.statemachine.job.change.StallJobHandler;
 import io.surestate.statemachine.job.change.UpdateJobHandler;
 import io.surestate.statemachine.ledger.AdjustPowerHandler;
+import io.surestate.statemachine.ledger.ClaimTurnsHandler;
 import io.surestate.statemachine.ledger.CommitPlanHandler;
 import io.surestate.statemachine.ledger.ConfirmHoldHandler;
 import io.surestate.statemachine.ledger.HoldPlanHandler;
@@ -86,6 +87,7 @@ final class StandardHandlers implements CommandHandlers {
     private final TickHandler tick = new TickHandler();
     private final HoldPlanHandler holdPlan = new HoldPlanHandler();
     private final ConfirmHoldHandler confirmHold = new ConfirmHoldHandler();
+    private final ClaimTurnsHandler claimTurns = new ClaimTurnsHandler();
     private final ReleaseHoldHandler releaseHold = new ReleaseHoldHandler();
     private final ReleaseAllocationsHandler releaseAllocations = new ReleaseAllocationsHandler();
     private final FenceNodeHandler fenceNode = new FenceNodeHandler();
@@ -120,6 +122,7 @@ final class StandardHandlers implements CommandHandlers {
             case REQUEUE_JOB -> requeueJob.decide(txn, envelope.getRequeueJob());
             case SIGNAL_JOB -> signalJob.decide(txn, envelope.getSignalJob());
             case RECONCILE_JOBS -> reconcileJobs.decide(txn, envelope.getReconcileJobs());
+            case CLAIM_TURNS -> claimTurns.decide(txn, caller, envelope.getClaimTurns());
             case COMMIT_PLAN -> commitPlan.decide(txn, caller, envelope.getCommitPlan());
             case REGISTER_NODE -> registerNode.decide(txn, envelope.getRegisterNode());
             case REPORT_TASKS -> reportTasks.decide(txn, envelope.getReportTasks());

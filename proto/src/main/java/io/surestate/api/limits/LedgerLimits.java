@@ -13,6 +13,23 @@ public interface LedgerLimits {
     /** How long the copy of an external scheduler stays the active one after a renewal. */
     long SCHEDULER_LEASE_MILLIS = 3_000;
 
+    /** For this long, the queue holds resources for a job whose turn has come. */
+    long TURN_MILLIS = 10_000;
+
+    /** A job that has missed its turn stays out of the queue for a second, which doubles up to this. */
+    long TURN_BACKOFF_MILLIS_MAX = 60_000;
+
+    /** One request claims or withdraws the turns of at most this many jobs. */
+    int TURNS_PER_REQUEST_MAX = 1_000;
+
+    /** The leader remembers this many sessions of the built-in placer. */
+    int PLACER_SESSIONS_MAX = 32;
+
+    int PLACER_SESSION_CHARS_MAX = 64;
+
+    /** One principal can have this many streams of telemetry. */
+    int TELEMETRY_STREAMS_PER_PRINCIPAL_MAX = 256;
+
     /** External schedulers of one principal that are active at once. */
     int SCHEDULER_LEASES_PER_PRINCIPAL_MAX = 256;
 

@@ -13,6 +13,7 @@ import io.surestate.log.v1.ScalePool;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.pool.ScalePoolHandler;
 import io.surestate.statemachine.state.ClusterState;
@@ -66,7 +67,7 @@ public final class Autoscaler {
 
     /** Returns the snapshot that {@link #decide} takes. */
     public static QueueSnapshot snapshot(ClusterQueue queue) {
-        return queue.snapshot(job -> true, PoolLimits.JOBS_PER_PASS_MAX);
+        return queue.snapshot(JobFacts::isOwn, PoolLimits.JOBS_PER_PASS_MAX);
     }
 
     /**

@@ -244,7 +244,7 @@ public final class ClusterQueue {
             } else {
                 take(job);
             }
-            if (ends.follow(job.getUid(), job.getStatus())) {
+            if (ends.follow(job, tracker.state().meta().getWallOffsetMillis())) {
                 // Reservations, and what did not fit behind them, were computed from the old end.
                 tracker.released();
             }
@@ -254,11 +254,12 @@ public final class ClusterQueue {
     private void take(Job job) {
         String uid = job.getUid();
         JobStatus status = job.getStatus();
-        long notBefore = Math.max(status.getNotBeforeMillis(), backoff.untilMillis(uid));
-        boolean waits = JobFacts.isOwn(job) && JobGates.isSchedulable(job);
+        long notBefore = Math.max(
+                Math.max(status.getNotBeforeMillis(), status.getTurn().getNotBeforeMillis()), backoff.untilMillis(uid));
+        boolean waits = JobFacts.isQueued(job) && JobGates.isSchedulable(job);
         delayed.clear(uid);
         if (waits && notBefore <= now) {
-            pending.put(job, now);
+            pending.put(JobFacts.asQueued(job), now);
             starts.queueChanged();
             if (SuspectNodes.untilMillis(job) > now) {
                 delayed.set(uid, SuspectNodes.untilMillis(job));
@@ -400,7 +401,10 @@ public final class ClusterQueue {
             } else {
                 backoff.forget(uid);
             }
-            if (refused.containsKey(uid) || job.filter(JobGates::isSchedulable).isPresent()) {
+            if (refused.containsKey(uid)
+                    || job.filter(JobFacts::isQueued)
+                            .filter(JobGates::isSchedulable)
+                            .isPresent()) {
                 tracker.released();
             }
             job.ifPresent(this::update);

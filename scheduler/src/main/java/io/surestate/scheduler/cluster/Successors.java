@@ -7,6 +7,7 @@ import io.surestate.api.v1.Service;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -55,6 +56,7 @@ final class Successors {
         return replicas.stream()
                 .filter(any -> vacancies > 0)
                 .flatMap(replica -> pending.named(replica.getJobUid()).stream())
+                .filter(entry -> JobFacts.isOwn(entry.job()))
                 .findFirst();
     }
 

@@ -133,10 +133,13 @@ public final class Explainer {
         }
         Optional<String> gate = GateReason.of(present, job);
         if (!JobFacts.isOwn(job)) {
+            snapshot.selected().stream()
+                    .filter(position -> position.job().getUid().equals(job.getUid()))
+                    .findFirst()
+                    .ifPresent(position -> explanation.setPosition(position.position()));
             return explanation
                     .setBindingConstraint("scheduler")
-                    .setReason(
-                            gate.orElse("a plan of scheduler " + job.getSpec().getScheduler()))
+                    .setReason(gate.orElse(GateReason.ofExternal(job)))
                     .build();
         }
         if (gate.isPresent() || job.getStatus().getNotBeforeMillis() > snapshot.clusterMillis()) {

@@ -125,7 +125,7 @@ public final class QueueForecast {
     }
 
     private static boolean isQueued(ClusterState state, Job job) {
-        return JobFacts.isOwn(job)
+        return JobFacts.isQueued(job)
                 && JobGates.isSchedulable(job)
                 && job.getStatus().getNotBeforeMillis() <= state.meta().getTimeMillis();
     }

@@ -1,17 +1,11 @@
 package io.surestate.scheduler.virtual;
 
 import io.surestate.api.JobGates;
-import io.surestate.api.Names;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
-import io.surestate.api.v1.Placement;
-import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.PlanMode;
-import io.surestate.log.v1.CommitPlan;
-import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
@@ -19,65 +13,172 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.scheduler.view.PresentViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Places single gangs for external schedulers, beside what these have placed and not committed yet. Not thread-safe. */
+/**
+ * Places single gangs for external schedulers, beside what these have placed and not committed yet. The calls of a session build one plan,
+ * so each costs the same however many came before it. Not thread-safe.
+ */
 public final class BuiltinPlacer {
+    /** A session that has had no call for this long is forgotten, since it keeps an old state in memory. */
+    private static final long IDLE_MILLIS = 60_000;
+
     /** Its policy draws no random numbers. */
     private final DefaultScheduler scheduler = DefaultScheduler.placing(() -> 0);
 
-    /** Answers a request that names its tenant. Changes nothing. */
+    private final PresentViews views = new PresentViews();
+    private final NodeSignals signals;
+    private final Supplier<BackfillReservations> reservations;
+
+    /** Holds the sessions by caller and name, from the one that has been idle the longest. */
+    private final Map<List<String>, Session> sessions = new LinkedHashMap<>();
+
+    /** Holds the session whose state and answers the scheduler has. */
+    private Optional<Session> shown = Optional.empty();
+
+    private static final class Session {
+        private final AssumedState assumed;
+        private final HungPaths hungPaths;
+        private int step;
+        private long usedMillis;
+
+        Session(ClusterState committed) {
+            this.assumed = new AssumedState(committed);
+            this.hungPaths = new HungPaths(committed);
+        }
+    }
+
+    /** Creates a placer for a cluster without telemetry and without a built-in queue. */
+    public BuiltinPlacer() {
+        this(NodeSignals.NONE, () -> BackfillReservations.NONE);
+    }
+
+    public BuiltinPlacer(NodeSignals signals, Supplier<BackfillReservations> reservations) {
+        this.signals = signals;
+        this.reservations = reservations;
+    }
+
+    /** Answers the only caller. */
     public PlaceGangResponse place(ClusterState committed, long clusterMillis, PlaceGangRequest request) {
-        JobEntry entry = committed
-                .job(request.getJobUid())
+        return place("", committed, clusterMillis, request);
+    }
+
+    /**
+     * Answers a request that names its tenant, and changes nothing in the cluster.
+     *
+     * @param caller keeps the sessions of different callers apart
+     * @param committed is used only if the request continues no session
+     */
+    public PlaceGangResponse place(
+            String caller, ClusterState committed, long clusterMillis, PlaceGangRequest request) {
+        List<String> key = List.of(caller, request.getSession());
+        Session known = sessions.remove(key);
+        forgetIdle(clusterMillis);
+        if (request.getStep() != 0 && (known == null || known.step != request.getStep())) {
+            return PlaceGangResponse.newBuilder().setSessionLost(true).build();
+        }
+        Session session = known == null || request.getStep() == 0 ? new Session(committed) : known;
+        boolean continues =
+                shown.equals(Optional.of(session)) && request.getAssumedCount() + request.getWithdrawnCount() == 0;
+        // An exception leaves neither a session nor a plan that a later call would trust.
+        shown = Optional.empty();
+        request.getWithdrawnList().forEach(session.assumed::withdraw);
+        session.assumed.assume(request.getAssumedList());
+        PlaceGangResponse.Builder response = answer(session, continues, clusterMillis, request);
+        if (!request.getSession().isEmpty() && session.assumed.placements() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
+            session.usedMillis = clusterMillis;
+            sessions.put(key, session);
+            response.setNextStep(++session.step);
+        }
+        return response.build();
+    }
+
+    /** Forgets the sessions that are idle, and makes room for one more. */
+    private void forgetIdle(long clusterMillis) {
+        sessions.values().removeIf(session -> clusterMillis - session.usedMillis >= IDLE_MILLIS);
+        if (sessions.size() >= LedgerLimits.PLACER_SESSIONS_MAX) {
+            sessions.remove(sessions.keySet().iterator().next());
+        }
+    }
+
+    private PlaceGangResponse.Builder answer(
+            Session session, boolean continues, long clusterMillis, PlaceGangRequest request) {
+        ClusterState jobs = session.assumed.jobs();
+        JobEntry entry = jobs.job(request.getJobUid())
                 .filter(found -> found.job().getTenant().equals(request.getTenant()))
-                .filter(found -> JobGates.isSchedulable(found.job()) || runs(found.job()))
+                .filter(found -> JobGates.isSchedulable(found.job()) || AssumedState.runs(found.job()))
                 .orElse(null);
         if (entry == null) {
-            return PlaceGangResponse.newBuilder()
-                    .setReason("the tenant has no such job that could be placed or moved")
-                    .build();
+            return PlaceGangResponse.newBuilder().setReason("the tenant has no such job that could be placed or moved");
         }
         Job job = entry.job();
-        ClusterState state = withAssumed(withoutVictims(committed, request.getAssumedList()), request.getAssumedList());
-        scheduler.show(
-                runs(job)
-                        ? PlacementViews.without(state, NodeSignals.NONE, PlacementView.Reserved.NOTHING, entry)
-                        : PlacementViews.of(state, NodeSignals.NONE, PlacementView.Reserved.NOTHING));
+        boolean moves = AssumedState.runs(job);
+        if (moves || !continues) {
+            ClusterState state = session.assumed.state();
+            scheduler.show(
+                    moves
+                            ? PlacementViews.without(state, signals, PlacementView.Reserved.NOTHING, entry)
+                            : views.of(state, List.copyOf(state.nodes()), signals));
+        }
         PendingGang gang = new PendingGang(
                 job.getUid(),
                 job.getGeneration(),
                 job.getStatus().getAttempt(),
-                state.accelerators().alternatives(JobFacts.toPlace(job)),
+                jobs.accelerators().alternatives(JobFacts.toPlace(job)),
                 List.of(),
                 true,
-                AvoidedNodes.of(job, new TreeSet<>()).withHung(new HungPaths(state).filterFor(job)));
-        List<Window> closed = closedTo(job, state, clusterMillis);
-        Set<String> nodes = new TreeSet<>(request.getNodesList());
-        NodeScope scope = NodeScope.outside(closed).filter(node -> nodes.isEmpty() || nodes.contains(node));
+                AvoidedNodes.of(job, new TreeSet<>()).withHung(session.hungPaths.filterFor(job)));
+        List<NodeFilter> filters = filters(job, jobs, clusterMillis);
+        NodeScope scope = request.getNodesCount() == 0
+                ? NodeScope.of(filters)
+                : NodeScope.of(filters).within(new TreeSet<>(request.getNodesList()));
+        Optional<GangPlacement> placed = scheduler.take(gang, scope);
+        placed.ifPresent(session.assumed::add);
         PlaceGangResponse.Builder response = PlaceGangResponse.newBuilder();
-        scheduler
-                .take(gang, scope)
-                .ifPresentOrElse(
-                        response::setGang,
-                        () -> response.setReason(scheduler.reason(gang, scope)
-                                + (closed.isEmpty() ? "" : "; " + new ReservationFilter(closed).reason())));
-        return response.build();
+        placed.ifPresentOrElse(
+                response::setGang,
+                () -> response.setReason(scheduler.reason(gang, scope)
+                        + filters.stream().map(filter -> "; " + filter.reason()).collect(Collectors.joining())));
+        shown = moves ? Optional.empty() : Optional.of(session);
+        return response;
     }
 
-    private static boolean runs(Job job) {
-        return job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
-                && !job.getStatus().hasArray();
+    /** Only a scheduler that claims turns has backfill reservations, and its own jobs would otherwise take their nodes. */
+    private List<NodeFilter> filters(Job job, ClusterState state, long clusterMillis) {
+        List<NodeFilter> filters = new ArrayList<>();
+        List<Window> closed = closedTo(job, state, clusterMillis);
+        if (!closed.isEmpty()) {
+            filters.add(new ReservationFilter(closed));
+        }
+        if (!JobFacts.isOwn(job) && !AssumedState.runs(job)) {
+            filters.addAll(reservations
+                    .get()
+                    .without(job.getUid())
+                    .filter(one -> one.job()
+                            .getSpec()
+                            .getScheduler()
+                            .equals(job.getSpec().getScheduler()))
+                    .filtersFor(job));
+        }
+        return filters;
     }
 
     private static List<Window> closedTo(Job job, ClusterState state, long clusterMillis) {
@@ -88,53 +189,5 @@ public final class BuiltinPlacer {
                         state.policy().reservations(),
                         clusterMillis + state.meta().getWallOffsetMillis())
                 .closedTo(new TenantTree(state.policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
-    }
-
-    /** Evicts and stops the victims in a copy of the state. A victim that has gone since is only a conflict. */
-    private static ClusterState withoutVictims(ClusterState state, List<GangPlacement> assumed) {
-        List<GangPlacement> evicting = assumed.stream()
-                .filter(gang -> gang.getPlacementsCount() == 0 && gang.getMove().isEmpty())
-                .toList();
-        if (evicting.isEmpty()) {
-            return state;
-        }
-        VirtualCluster copy = VirtualCluster.of(state);
-        Set<String> victims = copy.victims(evicting);
-        Plan.Builder plan =
-                Plan.newBuilder().setScheduler(Names.SCHEDULER_DEFAULT).setMode(PlanMode.PLAN_MODE_PER_GROUP);
-        copy.apply(Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan.addAllGangs(evicting))));
-        victims.forEach(copy::stop);
-        return copy.state();
-    }
-
-    /** Commits the claims to a copy of the state under names, since the ledger takes the gang of a job only whole. */
-    private static ClusterState withAssumed(ClusterState state, List<GangPlacement> assumed) {
-        Plan.Builder plan =
-                Plan.newBuilder().setScheduler(Names.SCHEDULER_DEFAULT).setMode(PlanMode.PLAN_MODE_PER_GROUP);
-        for (GangPlacement gang : assumed) {
-            if (state.job(gang.getJobUid())
-                    .filter(entry -> isOpen(entry.job(), gang))
-                    .isPresent()) {
-                // Each on its own, as the ledger refuses a named gang with an empty claim.
-                for (Placement placement : gang.getPlacementsList()) {
-                    String name = "assumed-" + plan.getGangsCount();
-                    plan.addGangsBuilder()
-                            .setName(name)
-                            .addPlacements(placement.toBuilder().clearGroup().clearIndex());
-                }
-            }
-        }
-        if (plan.getGangsCount() == 0) {
-            return state;
-        }
-        VirtualCluster copy = VirtualCluster.of(state);
-        copy.apply(Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan)));
-        return copy.state();
-    }
-
-    private static boolean isOpen(Job job, GangPlacement gang) {
-        return job.getGeneration() == gang.getGeneration()
-                && job.getStatus().getAttempt() == gang.getAttempt()
-                && (gang.getMove().isEmpty() ? JobGates.isSchedulable(job) : runs(job));
     }
 }

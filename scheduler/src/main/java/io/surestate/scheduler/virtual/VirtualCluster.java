@@ -14,6 +14,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.CommitPlan;
+import io.surestate.log.v1.ConfirmHold;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.FenceNode;
 import io.surestate.log.v1.InitCluster;
@@ -135,6 +136,16 @@ public final class VirtualCluster {
                     ErrorCode.ERROR_CODE_PLAN_CONFLICT,
                     outcome.getPlan().getConflicts(0).getMessage());
         }
+    }
+
+    /** Starts a job on what is held for its turn, if it has come, as its scheduler would. */
+    public void takeTurn(String jobUid) {
+        state.job(jobUid)
+                .map(entry -> entry.job().getStatus().getTurn())
+                .filter(turn -> !turn.getHold().isEmpty())
+                .ifPresent(turn -> apply(Envelope.newBuilder()
+                        .setPrincipal(turn.getClaimant())
+                        .setConfirmHold(ConfirmHold.newBuilder().setHold(turn.getHold()))));
     }
 
     /** Returns the uids of the jobs whose allocations these gangs would evict. */

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Drives a queue on a virtual cluster as a leader would. Preempted gangs stop at once. Not thread-safe. */
+/** Drives a queue on a virtual cluster as a leader would. Preempted gangs stop, and turns are taken, at once. Not thread-safe. */
 public final class VirtualScheduler {
     private final VirtualCluster cluster;
     private final ClusterQueue queue;
@@ -55,6 +55,7 @@ public final class VirtualScheduler {
                 Collection<Job> victims = victims(plan);
                 cluster.commit(plan);
                 victims.forEach(victim -> cluster.stop(victim.getUid()));
+                plan.getGangsList().forEach(gang -> cluster.takeTurn(gang.getJobUid()));
                 sync();
                 queue.planned(plan, Collections.emptyMap());
             });

@@ -41,9 +41,9 @@ public enum Permission {
     EXEC("admin user member", "Jobs/Exec"),
     PLANS(
             "admin scheduler",
-            "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason"),
+            "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason Schedulers/ClaimTurns"),
     /** These change no state and are frequent, so they are not audited. */
-    SCHEDULERS("admin scheduler", "Schedulers/RenewLease Schedulers/PlaceGang"),
+    SCHEDULERS("admin scheduler", "Schedulers/RenewLease Schedulers/PlaceGang Schedulers/WatchTelemetry"),
     OPERATE("admin operator", """
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode Nodes/LabelNode
             Nodes/CordonNodes Nodes/UncordonNodes

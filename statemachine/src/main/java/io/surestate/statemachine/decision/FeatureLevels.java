@@ -288,6 +288,9 @@ public final class FeatureLevels {
     /** A task keeps its place in its tenant's guarantee through restarts in place and migrations. */
     public static final int SENIORITY = 13;
 
+    /** The jobs of external schedulers can wait for their turn in the built-in queue. */
+    public static final int TURNS = 13;
+
     /** A job that runs can be nominated for further tasks and spares. */
     public static final int NOMINATED_GROWTH = 13;
 

@@ -116,7 +116,10 @@ public final class JobAllocations {
         } else if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             fitDeadline(txn, edit);
             long limit = edit.job().getSpec().getTimeLimitMillis();
-            edit.status().clearSchedulerReason().setExpiresMillis(limit == 0 ? 0 : txn.timeMillis() + limit);
+            edit.status()
+                    .clearSchedulerReason()
+                    .clearTurn()
+                    .setExpiresMillis(limit == 0 ? 0 : txn.timeMillis() + limit);
             if (txn.hasLevel(FeatureLevels.TENANTS)) {
                 edit.status().setAllocatedMillis(txn.timestampMillis());
             }

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.ledger;
 
 import io.surestate.api.Names;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CommittedGang;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanResult;
@@ -34,6 +35,7 @@ public final class CommitPlanHandler {
             NextElements.afterPlan(
                     txn,
                     result.getCommittedList().stream()
+                            .filter(gang -> gang.getState() != AllocationState.ALLOCATION_STATE_HELD)
                             .filter(gang ->
                                     plan.getGangs(gang.getGang()).getMove().isEmpty())
                             .map(CommittedGang::getJobUid)

@@ -11,6 +11,7 @@ import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.HeldGang;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.api.v1.Task;
@@ -59,6 +60,10 @@ final class GangCommit {
 
     /** Commits the gang; on conflicts the transaction is unchanged. */
     static Result commit(StateTransaction txn, GangPlacement gang, int position, CommitContext commitContext) {
+        Optional<Job> awaitsTurn = Turns.awaitedBy(txn, gang, commitContext);
+        if (awaitsTurn.isPresent()) {
+            return Turns.grant(txn, awaitsTurn.get(), gang, position);
+        }
         if (!gang.getMove().isEmpty() || replaces(txn, gang, commitContext)) {
             return attempt(txn, gang, position, commitContext, AllocationState.ALLOCATION_STATE_NOMINATED);
         }
@@ -197,8 +202,15 @@ final class GangCommit {
         }
         JobEntry limited = conflicts.none() ? withTimeLimit(withPartition(entry)) : entry;
         if (conflicts.none()) {
-            placeTasks(JobAllocations.recordPrediction(txn, limited, gang.getPredictedRunMillis()), seniorities);
+            placeTasks(JobAllocations.recordPrediction(txn, limited, predictedMillis(found.job())), seniorities);
         }
+    }
+
+    /** A job keeps the prediction by which the queue has given it its turn. */
+    private long predictedMillis(Job job) {
+        return gang.getPredictedRunMillis() == 0 && job.getStatus().hasTurn()
+                ? job.getStatus().getPredictedRunMillis()
+                : gang.getPredictedRunMillis();
     }
 
     /** Only a gang that is bound at once and stops nobody supersedes nominations, so a repeated plan finds no further victims. */

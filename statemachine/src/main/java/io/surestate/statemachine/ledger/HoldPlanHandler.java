@@ -24,7 +24,14 @@ import java.util.TreeSet;
 /** Reserves a plan's resources, atomically, until the hold is confirmed, released or expires. */
 public final class HoldPlanHandler {
     public Outcome decide(StateTransaction txn, Caller caller, HoldPlan command) {
-        return refusal(txn, caller, command).orElseGet(() -> hold(txn, caller, command));
+        Optional<ExternalLimits> limits =
+                ExternalLimits.of(txn, caller, command.getWindowStartsList(), command.getTtlMillis());
+        return refusal(txn, caller, command).orElseGet(() -> hold(txn, caller, command, limits));
+    }
+
+    /** Makes a hold for the built-in queue, which has heeded quotas and reservations itself. */
+    static Outcome withinQueueLimits(StateTransaction txn, Caller caller, HoldPlan command) {
+        return refusal(txn, caller, command).orElseGet(() -> hold(txn, caller, command, Optional.empty()));
     }
 
     private static Optional<Outcome> refusal(StateTransaction txn, Caller caller, HoldPlan command) {
@@ -90,7 +97,8 @@ public final class HoldPlanHandler {
         }
     }
 
-    private static Outcome hold(StateTransaction txn, Caller caller, HoldPlan command) {
+    private static Outcome hold(
+            StateTransaction txn, Caller caller, HoldPlan command, Optional<ExternalLimits> limits) {
         Plan plan = command.getPlan();
         StateTransaction branch = txn.branch();
         String id = branch.nextId();
@@ -98,12 +106,7 @@ public final class HoldPlanHandler {
                 branch,
                 plan,
                 PlanMode.PLAN_MODE_ALL_OR_NOTHING,
-                CommitContext.of(
-                        branch,
-                        caller,
-                        plan.getScheduler(),
-                        id,
-                        ExternalLimits.of(txn, caller, command.getWindowStartsList(), command.getTtlMillis())));
+                CommitContext.of(branch, caller, plan.getScheduler(), id, limits));
         if (result.getConflictsCount() > 0) {
             return Outcomes.plan(result);
         }

@@ -62,6 +62,7 @@ public final class Holds {
 
     /** Ends a hold without allocations. An expired hold's end time is its deadline. */
     static Hold end(StateTransaction txn, Hold hold, HoldState how) {
+        Turns.holdEnds(txn, hold);
         boolean expired = how == HoldState.HOLD_STATE_EXPIRED;
         long ended = expired ? hold.getExpiresMillis() : txn.timeMillis();
         return txn.put(hold.toBuilder()

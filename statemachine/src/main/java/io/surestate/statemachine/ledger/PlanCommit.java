@@ -71,6 +71,7 @@ final class PlanCommit {
     /** Commits as many gangs as the plan's mode allows. */
     static PlanResult commit(StateTransaction txn, Plan plan, PlanMode mode, CommitContext commitContext) {
         StateTransaction all = txn.branch();
+        Turns.releaseFor(all, plan, commitContext.caller());
         PlanResult.Builder result = PlanResult.newBuilder().setRevision(txn.index());
         for (int i = 0; i < plan.getGangsCount(); i++) {
             GangCommit.Result gang = GangCommit.commit(all, plan.getGangs(i), i, commitContext);

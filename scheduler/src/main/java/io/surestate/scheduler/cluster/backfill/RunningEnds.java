@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.backfill;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner.End;
@@ -125,6 +126,9 @@ public final class RunningEnds {
 
     /** A job's allocations change only with its entry, except for their shares of budgets and fabric pools. */
     private List<Allocation> allocations(ClusterState state, String uid, JobEntry entry) {
+        if (JobFacts.hasItsTurn(entry.job())) {
+            return state.heldBy(entry.job().getStatus().getTurn().getHold());
+        }
         if (!state.domains().isEmpty()) {
             return JobFacts.allocations(state, entry);
         }
@@ -153,8 +157,20 @@ public final class RunningEnds {
         return new Expected(job.predicted() > now ? Math.min(job.predicted(), limit) : limit, job);
     }
 
-    /** Takes a job's latest status, and returns whether the end of a running job has changed. */
-    public boolean follow(String uid, JobStatus status) {
+    /** Takes a job's latest version, and returns whether the end of a running job has changed. */
+    public boolean follow(Job job, long wallOffsetMillis) {
+        JobStatus status = job.getStatus();
+        long limit = job.getSpec().getTimeLimitMillis();
+        if (JobFacts.hasItsTurn(job) && status.getPhase() == JobPhase.JOB_PHASE_PENDING && limit != 0) {
+            // It counts as started, or the job that waits for its nodes could lose its reservation meanwhile.
+            long granted = status.getTurn().getGrantedMillis();
+            set(job.getUid(), granted + limit, granted + wallOffsetMillis + status.getPredictedRunMillis());
+            return false;
+        }
+        return follow(job.getUid(), status);
+    }
+
+    private boolean follow(String uid, JobStatus status) {
         boolean running = status.getPhase() == JobPhase.JOB_PHASE_RUNNING;
         long expires = status.getExpiresMillis();
         long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();

@@ -52,6 +52,27 @@ public final class JobFacts {
         return job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT);
     }
 
+    /** Returns whether the built-in queue decides when the job gets resources: it is its own, or it waits for a turn that is claimed. */
+    public static boolean isQueued(Job job) {
+        return isOwn(job) || (job.getStatus().hasTurn() && !hasItsTurn(job));
+    }
+
+    /** Returns whether resources are held for the job until its external scheduler places it. */
+    public static boolean hasItsTurn(Job job) {
+        return !job.getStatus().getTurn().getHold().isEmpty();
+    }
+
+    /** Returns the job as the queue may plan it. An external scheduler neither lowers a time limit nor chooses a partition. */
+    public static Job asQueued(Job job) {
+        return isOwn(job)
+                ? job
+                : job.toBuilder()
+                        .setSpec(job.getSpec().toBuilder()
+                                .clearMinTimeLimitMillis()
+                                .clearClassChoices())
+                        .build();
+    }
+
     public static boolean isExclusive(JobSpec spec) {
         return spec.getGroupsList().stream().anyMatch(TaskGroup::getExclusive);
     }

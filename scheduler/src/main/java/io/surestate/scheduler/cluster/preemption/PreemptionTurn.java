@@ -157,7 +157,7 @@ final class PreemptionTurn implements QueueVisitor {
     @Override
     public boolean take(QueuedJob job) {
         PendingJobs.Entry entry = pending.of(job);
-        if (uids.contains(entry.job().getUid()) || !offered.test(entry.limited())) {
+        if (!JobFacts.isOwn(entry.job()) || uids.contains(entry.job().getUid()) || !offered.test(entry.limited())) {
             return false;
         }
         Optional<GangPlacement> gang = offer(

@@ -5,6 +5,7 @@ import io.surestate.api.ElementName;
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobRouting;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.RegionTable;
 import java.time.Instant;
@@ -46,6 +47,12 @@ public final class GateReason {
                     + job.getStatus().getSchedulerReason());
         }
         return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
+    }
+
+    /** Returns what a job of an external scheduler waits for, if that has given no reason. */
+    public static String ofExternal(Job job) {
+        return (JobFacts.isQueued(job) ? "its turn in the queue, and then " : "") + "a plan of scheduler "
+                + job.getSpec().getScheduler();
     }
 
     private static String region(ClusterState state, Job job) {

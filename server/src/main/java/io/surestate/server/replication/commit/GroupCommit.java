@@ -156,6 +156,7 @@ public final class GroupCommit {
                     CHANGE_JOBS,
                     REQUEUE_JOB,
                     SIGNAL_JOB,
+                    CLAIM_TURNS,
                     COMMIT_PLAN,
                     HOLD_PLAN,
                     CONFIRM_HOLD,

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.ledger;
 
+import io.surestate.api.Names;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
@@ -9,6 +10,7 @@ import io.surestate.server.controller.Controller;
 import io.surestate.server.error.Refused;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -72,6 +74,31 @@ final class SchedulerLeases implements Controller {
                 .setHolder(held == null ? "" : held.holder())
                 .setLeaseMillis(LedgerLimits.SCHEDULER_LEASE_MILLIS)
                 .build();
+    }
+
+    /** Returns a refusal for a copy that does not have the lease. */
+    synchronized Optional<Refused> refusal(Identity caller, String scheduler, String holder) {
+        boolean holds = live(new Key(caller.getTenant(), scheduler))
+                .filter(lease -> lease.holder().equals(holder))
+                .isPresent();
+        return holds
+                ? Optional.empty()
+                : Optional.of(Refused.of(
+                        ErrorCode.ERROR_CODE_STALE_EPOCH,
+                        Names.message("holder", holder, "the copy that has the lease of scheduler " + scheduler)));
+    }
+
+    /** Returns whether a scheduler of this name may place the tenant's jobs. A new leader assumes that for the length of a lease. */
+    synchronized boolean serves(String scheduler, String tenant) {
+        return !leading
+                || nanos.getAsLong() - begunNanos < LEASE_NANOS
+                || live(new Key("", scheduler)).isPresent()
+                || live(new Key(tenant, scheduler)).isPresent();
+    }
+
+    private Optional<Lease> live(Key key) {
+        return Optional.ofNullable(leases.get(key))
+                .filter(lease -> nanos.getAsLong() - lease.renewedNanos() < LEASE_NANOS);
     }
 
     private void requireRoom(String principal) {

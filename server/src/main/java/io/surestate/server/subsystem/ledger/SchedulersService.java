@@ -1,10 +1,14 @@
 package io.surestate.server.subsystem.ledger;
 
 import io.grpc.Context;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.v1.ClaimTurnsRequest;
+import io.surestate.api.v1.ClaimTurnsResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.PlaceGangRequest;
@@ -13,39 +17,63 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.RenewLeaseRequest;
 import io.surestate.api.v1.RenewLeaseResponse;
 import io.surestate.api.v1.SchedulersGrpc;
+import io.surestate.api.v1.WatchTelemetryRequest;
+import io.surestate.api.v1.WatchTelemetryResponse;
+import io.surestate.log.v1.ClaimTurns;
+import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
+import io.surestate.server.api.LeaderStreams;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.ClusterClock;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 
-/** The Schedulers gRPC service: leases, and the built-in placer. Only the leader answers. */
+/** The Schedulers gRPC service: leases, turns, telemetry and the built-in placer. Only the leader answers. */
 final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
     /** Searches that may wait for the executor. */
-    static final int WAITING_MAX = 32;
+    private static final int WAITING_MAX = 32;
 
     private final ApiContext api;
+    private final Mutations mutations;
+    private final OrphanedClaims orphans;
+    private final TelemetryStreams telemetry;
+    private final Supplier<BackfillReservations> reservations;
     private final SchedulerLeases leases;
     private final ClusterClock clock;
     private final Executor searches;
 
     /** Only the executor uses it. */
-    private final BuiltinPlacer placer = new BuiltinPlacer();
+    private final BuiltinPlacer placer;
 
-    /** @param searches runs one thing at a time */
-    SchedulersService(ApiContext api, SchedulerLeases leases, ClusterClock clock, Executor searches) {
-        this.api = api;
+    SchedulersService(
+            ServerContext server,
+            SchedulerLeases leases,
+            OrphanedClaims orphans,
+            TelemetryStreams telemetry,
+            BuiltinPlacer placer,
+            Supplier<BackfillReservations> reservations) {
+        this.api = server.api();
+        this.mutations = server.mutations();
+        this.clock = server.controllers().clock();
+        this.searches = server.threads().worker("surestate-placer", WAITING_MAX);
         this.leases = leases;
-        this.clock = clock;
-        this.searches = searches;
+        this.orphans = orphans;
+        this.telemetry = telemetry;
+        this.placer = placer;
+        this.reservations = reservations;
     }
 
     @Override
@@ -59,9 +87,63 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
             }
             Identity identity = Callers.current();
             return api.leader().leading()
-                    ? api.reads().linearizable().thenApply(view -> leases.renew(identity, request))
+                    ? api.reads().linearizable().thenApply(view -> renew(identity, request))
                     : api.leader().unary(SchedulersGrpc.getRenewLeaseMethod(), request);
         });
+    }
+
+    private RenewLeaseResponse renew(Identity identity, RenewLeaseRequest request) {
+        RenewLeaseResponse lease = leases.renew(identity, request);
+        return lease.getGranted() && request.getWithReservedNodes()
+                ? lease.toBuilder()
+                        .addAllReservedNodes(reservations.get().reserved().nodes())
+                        .build()
+                : lease;
+    }
+
+    @Override
+    public void claimTurns(ClaimTurnsRequest request, StreamObserver<ClaimTurnsResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            Problems.require(Names.subdomainProblem("scheduler", request.getScheduler()));
+            Problems.range(
+                    "claim and withdraw",
+                    request.getClaimCount() + request.getWithdrawCount(),
+                    0,
+                    LedgerLimits.TURNS_PER_REQUEST_MAX);
+            request.getClaimList().forEach(uid -> Problems.length("claim", uid, ApiLimits.REQUEST_ID_CHARS_MAX));
+            request.getWithdrawList().forEach(uid -> Problems.length("withdraw", uid, ApiLimits.REQUEST_ID_CHARS_MAX));
+            Identity identity = Callers.current();
+            return mutations.submit(new Mutations.Mutation<>(
+                    SchedulersGrpc.getClaimTurnsMethod(),
+                    request,
+                    Authorizer.tenant(request.getHeader().getTenant()),
+                    Envelope.newBuilder()
+                            .setClaimTurns(ClaimTurns.newBuilder()
+                                    .setScheduler(request.getScheduler())
+                                    .addAllClaim(request.getClaimList())
+                                    .addAllWithdraw(request.getWithdrawList())
+                                    .setAllTenants(identity.getTenant().isEmpty())),
+                    view -> Problems.belowLevel(view, FeatureLevels.TURNS)
+                            .or(() -> leases.refusal(identity, request.getScheduler(), request.getHolder())),
+                    done -> {
+                        orphans.claimed(request.getScheduler(), identity.getTenant());
+                        return ClaimTurnsResponse.newBuilder()
+                                .setRevision(done.revision())
+                                .build();
+                    }));
+        });
+    }
+
+    @Override
+    public void watchTelemetry(WatchTelemetryRequest request, StreamObserver<WatchTelemetryResponse> caller) {
+        String principal = Callers.current().getPrincipal();
+        new LeaderStreams(api)
+                .serve(
+                        SchedulersGrpc.getWatchTelemetryMethod(),
+                        request,
+                        caller,
+                        (view, call) ->
+                                telemetry.open(principal, (ServerCallStreamObserver<WatchTelemetryResponse>) call));
     }
 
     @Override
@@ -69,17 +151,24 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
         Replies.read(caller, () -> {
             PlaceGangRequest admitted = admit(request);
             Context call = Context.current();
-            return api.leader().leading()
-                    ? api.reads()
+            if (!api.leader().leading()) {
+                return api.leader().unary(SchedulersGrpc.getPlaceGangMethod(), request);
+            }
+            // A further step places on the state of its session, and so needs no quorum.
+            return request.getStep() != 0
+                    ? search(api.reads().newest().state(), admitted, call)
+                    : api.reads()
                             .linearizable()
-                            .thenCompose(Callers.bound(view -> search(view.state(), admitted, call)))
-                    : api.leader().unary(SchedulersGrpc.getPlaceGangMethod(), request);
+                            .thenCompose(Callers.bound(view -> search(view.state(), admitted, call)));
         });
     }
 
     private static PlaceGangRequest admit(PlaceGangRequest request) {
         Problems.length("jobUid", request.getJobUid(), ApiLimits.NAME_CHARS_MAX);
         Problems.range("nodes", request.getNodesCount(), 0, NodeLimits.NODES_MAX);
+        Problems.length("session", request.getSession(), LedgerLimits.PLACER_SESSION_CHARS_MAX);
+        Problems.range("step", request.getStep(), 0, request.getSession().isEmpty() ? 0 : Integer.MAX_VALUE);
+        Problems.range("withdrawn", request.getWithdrawnCount(), 0, LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
         PlaceGangRequest.Builder admitted = request.toBuilder().setTenant(Authorizer.tenant(request.getTenant()));
         if (request.getAssumedCount() > 0) {
             Plan assumed =
@@ -90,6 +179,7 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
     }
 
     private CompletableFuture<PlaceGangResponse> search(ClusterState state, PlaceGangRequest request, Context call) {
+        String principal = Callers.current().getPrincipal();
         try {
             return CompletableFuture.supplyAsync(
                     () -> {
@@ -97,7 +187,7 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
                             throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "search: the caller has gone");
                         }
                         try {
-                            return placer.place(state, clock.millis(), request);
+                            return placer.place(principal, state, clock.millis(), request);
                         } catch (ClusterRefusal refused) {
                             throw Refused.of(refused.code(), String.valueOf(refused.getMessage()));
                         }

@@ -94,7 +94,7 @@ final class QueueListing {
         for (String uid :
                 present.jobUids(JobTerm.of(JobPhase.JOB_PHASE_PENDING)).tailSet(lastKnown, false)) {
             Job job = present.job(uid).orElseThrow().job();
-            if (JobFacts.isOwn(job) && JobGates.isSchedulable(job)) {
+            if (JobFacts.isQueued(job) && JobGates.isSchedulable(job)) {
                 position++;
                 if (tenant.isEmpty() || job.getTenant().equals(tenant)) {
                     newer.add(new QueueSnapshot.Position(job, position, 0, Set.of()));

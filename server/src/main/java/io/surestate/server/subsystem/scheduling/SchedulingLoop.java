@@ -18,6 +18,7 @@ import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.rule.Rule;
@@ -119,7 +120,7 @@ public final class SchedulingLoop implements Controller {
         String lacking = growing.map(entry -> entry.wantsTasks() ? "more tasks: " : "spares: ")
                 .orElse("");
         if (!JobFacts.isOwn(job)) {
-            return Optional.of(lacking + "a plan of scheduler " + job.getSpec().getScheduler());
+            return Optional.of(lacking + GateReason.ofExternal(job));
         }
         if (growing.isPresent()) {
             return Optional.of(lacking
@@ -191,6 +192,11 @@ public final class SchedulingLoop implements Controller {
     /** Returns the recurring jobs that are expected, with the nodes kept for them. Any thread may call this. */
     public List<PreallocatedNodes> preallocated() {
         return published().map(PublishedQueue::preallocated).orElse(List.of());
+    }
+
+    /** Returns the backfill reservations as of the last pass. Any thread may call this. */
+    public BackfillReservations reservations() {
+        return published().map(PublishedQueue::reservations).orElse(BackfillReservations.NONE);
     }
 
     /** Sums up the domains of a state with this leader's reservations. Any thread may call this, but the leader loop should not. */

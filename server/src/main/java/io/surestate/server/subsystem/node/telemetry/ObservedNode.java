@@ -4,9 +4,12 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.EnforcedCap;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
+import io.surestate.api.v1.NodeReading;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.value.Amounts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +19,7 @@ import java.util.stream.Collectors;
 
 /** One node's recent telemetry and pressure. Thread-safe. */
 final class ObservedNode {
+    private static final long MILLI = 1_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private TelemetryWindow window = new TelemetryWindow(Telemetry.getDefaultInstance());
@@ -24,6 +28,7 @@ final class ObservedNode {
     private Telemetry node = Telemetry.getDefaultInstance();
 
     private NodePressure nodePressure = NodePressure.NONE;
+    private boolean hasReported;
     private long reportedNanos;
     private long clockOffsetMillis;
 
@@ -44,6 +49,7 @@ final class ObservedNode {
                         .clearDevices()
                         .clearMemoryBandwidthBytesPerSecond()
                         .build();
+        hasReported = true;
         reportedNanos = nanos;
     }
 
@@ -102,6 +108,30 @@ final class ObservedNode {
                 ? Optional.of(
                         node.getTemperatureCelsius() + " °C, at " + node.getPowerMilli() / 10 + " % of its power limit")
                 : Optional.empty();
+    }
+
+    synchronized Optional<NodeReading> readingSince(NodeEntry entry, OptionalLong sinceNanos, long nanos) {
+        if (!hasReported || reportedNanos - sinceNanos.orElse(reportedNanos) < 0) {
+            return Optional.empty();
+        }
+        return Optional.of(NodeReading.newBuilder()
+                .setNode(entry.node().getName())
+                .setAgeMillis(Math.max(0, nanos - reportedNanos) / NANOS_PER_MILLI)
+                .setTemperatureCelsius(node.getTemperatureCelsius())
+                .setLoadMilli(node.getLoadMilli())
+                .setPowerMilli(node.getPowerMilli())
+                .setFreeBitsPerSecond(freeBitsPerSecond(entry))
+                .build());
+    }
+
+    /** Only the busiest adapter's use is known, so every adapter is taken to be as busy. */
+    private long freeBitsPerSecond(NodeEntry entry) {
+        long unusedMilli = Math.max(0, Math.min(MILLI, MILLI - node.getNetworkMilli()));
+        Amounts unallocated = entry.free();
+        return entry.node().getSpec().getNicsList().stream()
+                .mapToLong(nic -> Math.max(
+                        0, Math.min(unallocated.nic(nic.getName()), nic.getBitsPerSecond() / MILLI * unusedMilli)))
+                .sum();
     }
 
     synchronized NodeTelemetry reported(String node, long nanos) {

@@ -5,6 +5,7 @@ import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
+import io.surestate.api.v1.NodeReading;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.StageWait;
 import io.surestate.api.v1.Telemetry;
@@ -218,6 +219,12 @@ public final class TelemetryCache implements NodeSignals {
     public Optional<NodeTelemetry> reported(String node) {
         return Optional.ofNullable(byNode.get(node))
                 .map(observed -> observed.reported(node, monotonicNanos.getAsLong()));
+    }
+
+    /** Returns what schedulers see of a node, if it has a reading that has arrived at this moment or later. */
+    public Optional<NodeReading> readingSince(NodeEntry node, OptionalLong nanos) {
+        return Optional.ofNullable(byNode.get(node.node().getName()))
+                .flatMap(observed -> observed.readingSince(node, nanos, monotonicNanos.getAsLong()));
     }
 
     /** The next nodes by name. */
