@@ -55,7 +55,7 @@ final class FakeNodesAssembly {
                     clients.get(clients.size() - 1), agent.threads().agent(), clock);
             links.add(link);
             int fake = number;
-            NodeSpec spec = nodes.spec(number).toBuilder()
+            NodeSpec spec = FakeTelemetry.withAdapter(nodes.spec(number))
                     .setMasterPorts(set(config.masterPorts()))
                     .build();
             NodeSnapshot snapshot = NodeSnapshot.of(spec);
@@ -69,9 +69,10 @@ final class FakeNodesAssembly {
                             new SimulatedWatchdog(),
                             new SimulatedStreams(output, link::channel),
                             () -> snapshot,
-                            () -> Optional.of(FakeTelemetry.of(fake, spec.getDevicesList(), clock.nowMillis())
-                                    .with(driver.usage())
-                                    .withCaps(power.enforced())),
+                            () -> Optional.of(
+                                    FakeTelemetry.of(fake, spec.getDevicesList(), clock.nowMillis(), driver.effect())
+                                            .with(driver.usage())
+                                            .withCaps(power.enforced())),
                             random),
                     clock.nowMillis() + random.nextLong(START_SPREAD_MILLIS)));
         }

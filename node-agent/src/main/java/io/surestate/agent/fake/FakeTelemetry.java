@@ -3,23 +3,31 @@ package io.surestate.agent.fake;
 import io.surestate.agent.core.TelemetrySample;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.Nic;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Telemetry;
 import java.util.List;
 
-/** Generates varying telemetry for simulated nodes, always below the pressure thresholds. Stateless. */
+/** Generates varying telemetry for simulated nodes, below the pressure thresholds unless their tasks say otherwise. Stateless. */
 public final class FakeTelemetry {
     private static final long READING_MILLIS = 1_000;
+    private static final long ADAPTER_BITS_PER_SECOND = 400_000_000_000L;
 
     private FakeTelemetry() {}
 
-    /** The newest of a node; the same for a second. */
-    public static TelemetrySample of(int node, List<Device> devices, long nowMillis) {
+    /** Returns the node with the network adapter whose use these readings give. */
+    public static NodeSpec.Builder withAdapter(NodeSpec spec) {
+        return spec.toBuilder().addNics(Nic.newBuilder().setName("fake0").setBitsPerSecond(ADAPTER_BITS_PER_SECOND));
+    }
+
+    /** Returns the newest of a node, which is the same for a second. */
+    public static TelemetrySample of(int node, List<Device> devices, long nowMillis, NodeEffect tasks) {
         long number = 1 + nowMillis / READING_MILLIS;
         Telemetry.Builder reading = Telemetry.newBuilder()
                 .setLoadMilli(figure(number, node, 0, 900))
                 .setMemoryUsedBytes((long) figure(number, node, 1, 256) << 30)
-                .setNetworkMilli(figure(number, node, 2, 600))
-                .setTemperatureCelsius(70)
+                .setNetworkMilli(Math.min(1_000, 10 * tasks.networkPercent() + figure(number, node, 2, 100)))
+                .setTemperatureCelsius(Math.max(tasks.celsius(), 35 + figure(number, node, 7, 10)))
                 .setPowerMilli(devices.isEmpty() ? 0 : 500);
         for (Device device : devices) {
             int ordinal = device.getOrdinal();
@@ -34,6 +42,9 @@ public final class FakeTelemetry {
                     .setPowerLimitWatts(limitWatts)
                     .setClockMhz(1_980));
         }
+        reading.getDevicesOrBuilderList()
+                .forEach(device -> reading.setTemperatureCelsius(
+                        Math.max(reading.getTemperatureCelsius(), device.getTemperatureCelsius())));
         return new TelemetrySample(number, reading.build());
     }
 

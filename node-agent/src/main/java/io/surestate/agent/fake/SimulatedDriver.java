@@ -39,6 +39,7 @@ public final class SimulatedDriver implements TaskDriver {
         private TaskReport report;
         private long stopMillis = Long.MAX_VALUE;
         private boolean fenced;
+        private NodeEffect effect = NodeEffect.NONE;
 
         Virtual(DesiredTask desired, TaskScript.Run run, long startMillis, TaskReport report) {
             this.desired = desired;
@@ -85,7 +86,9 @@ public final class SimulatedDriver implements TaskDriver {
         TaskReport report = TaskStates.report(task, TaskState.TASK_STATE_STARTING)
                 .setPid(nextPid++)
                 .build();
-        tasks.put(id, new Virtual(KnownTask.withoutLaunchData(task), script.run(task), nowMillis, report));
+        Virtual started = new Virtual(KnownTask.withoutLaunchData(task), script.run(task), nowMillis, report);
+        started.effect = NodeEffect.of(task);
+        tasks.put(id, started);
     }
 
     @Override
@@ -160,6 +163,17 @@ public final class SimulatedDriver implements TaskDriver {
     @Override
     public List<KnownTask> tasks() {
         return tasks.values().stream().map(Virtual::known).toList();
+    }
+
+    /** Returns that of the tasks that have not ended. */
+    public NodeEffect effect() {
+        NodeEffect all = NodeEffect.NONE;
+        for (Virtual task : tasks.values()) {
+            if (!task.effect.equals(NodeEffect.NONE) && !task.known().ended()) {
+                all = all.plus(task.effect);
+            }
+        }
+        return all;
     }
 
     /** Of the tasks that have not ended. */

@@ -31,7 +31,8 @@ public interface TaskScript {
                 OptionalInt.of((int) Math.min(100, number(task, "FAKE_DEVICE_USE", 80))));
     }
 
-    private static long number(DesiredTask task, String name, long otherwise) {
+    /** Returns the number in a variable of the task, if it has one. */
+    static long number(DesiredTask task, String name, long otherwise) {
         String text = task.getGroup().getEnvList().stream()
                 .filter(variable -> variable.getName().equals(name))
                 .map(EnvVar::getValue)

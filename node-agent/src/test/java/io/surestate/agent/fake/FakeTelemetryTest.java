@@ -15,18 +15,33 @@ class FakeTelemetryTest {
 
     @Test
     void readingsDifferOverTimeAndStayWithinWhatHardwareDoes() {
-        TelemetrySample first = FakeTelemetry.of(3, GPUS, 1_000_000);
-        assertThat(FakeTelemetry.of(3, GPUS, 1_000_999)).isEqualTo(first);
-        TelemetrySample next = FakeTelemetry.of(3, GPUS, 1_001_000);
+        TelemetrySample first = FakeTelemetry.of(3, GPUS, 1_000_000, NodeEffect.NONE);
+        assertThat(FakeTelemetry.of(3, GPUS, 1_000_999, NodeEffect.NONE)).isEqualTo(first);
+        TelemetrySample next = FakeTelemetry.of(3, GPUS, 1_001_000, NodeEffect.NONE);
         assertThat(next.number()).isEqualTo(first.number() + 1);
         assertThat(next.telemetry()).isNotEqualTo(first.telemetry());
-        assertThat(FakeTelemetry.of(4, GPUS, 1_000_000).telemetry()).isNotEqualTo(first.telemetry());
+        assertThat(FakeTelemetry.of(4, GPUS, 1_000_000, NodeEffect.NONE).telemetry())
+                .isNotEqualTo(first.telemetry());
         for (int step = 0; step < 1_000; step++) {
-            assertThat(FakeTelemetry.of(step, GPUS, step * 1_000L).telemetry().getDevicesList())
+            assertThat(FakeTelemetry.of(step, GPUS, step * 1_000L, NodeEffect.NONE)
+                            .telemetry()
+                            .getDevicesList())
                     .hasSize(8)
                     .allMatch((DeviceTelemetry device) -> device.getUseMilli() >= 0
                             && device.getUseMilli() <= 1_000
                             && device.getTemperatureCelsius() <= 70);
         }
+    }
+
+    @Test
+    void tasksHeatTheirNodeAndUseItsAdapter() {
+        NodeEffect tasks = new NodeEffect(90, 40).plus(new NodeEffect(80, 45));
+
+        assertThat(FakeTelemetry.of(3, GPUS, 0, tasks).telemetry().getTemperatureCelsius())
+                .isEqualTo(90);
+        assertThat(FakeTelemetry.of(3, GPUS, 0, tasks).telemetry().getNetworkMilli())
+                .isBetween(850, 950);
+        assertThat(FakeTelemetry.of(3, GPUS, 0, NodeEffect.NONE).telemetry().getTemperatureCelsius())
+                .isBetween(40, 70);
     }
 }
