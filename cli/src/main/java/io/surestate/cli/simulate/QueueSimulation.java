@@ -13,6 +13,7 @@ import io.surestate.sim.batch.ReplaySetting;
 import io.surestate.sim.batch.Replayed;
 import io.surestate.sim.batch.Sequences;
 import io.surestate.sim.batch.Workload;
+import io.surestate.sim.external.TelemetryTrace;
 import io.surestate.sim.nodes.ExternalDispatcher;
 import io.surestate.sim.nodes.GangOutcome;
 import io.surestate.sim.nodes.NodeMachine;
@@ -42,8 +43,8 @@ final class QueueSimulation {
     /** Where gangs are placed; empty = GPUs or processors are only counted. */
     private final Optional<GangSetup> gangSetup;
 
-    /** The commands of the user's schedulers, and what a preemption costs a job. */
-    record Schedulers(List<String> commands, long restartSeconds) {}
+    /** The commands of the user's schedulers, what a preemption costs a job, and the readings of the nodes. */
+    record Schedulers(List<String> commands, long restartSeconds, TelemetryTrace telemetry) {}
 
     private QueueSimulation(
             List<QueueOrder> orders,
@@ -214,6 +215,7 @@ final class QueueSimulation {
                         ExternalDispatcher.onNodes(command, nodes.cluster(), nodes.form(), schedulers.restartSeconds()))
                 .orElseGet(() -> ExternalDispatcher.counted(
                         command, workload.processors(), gpus, schedulers.restartSeconds()))) {
+            scheduler.supply(schedulers.telemetry());
             Replayed replayed = new BatchReplay(events, scheduler, log, progress).play();
             return new Run(scheduler.name(), replayed, scheduler.outcome());
         }

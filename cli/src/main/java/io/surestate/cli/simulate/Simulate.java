@@ -13,7 +13,9 @@ import io.surestate.command.output.Printer;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.external.SchedulerFailure;
+import io.surestate.sim.external.TelemetryTrace;
 import io.surestate.sim.openb.PolicyResult;
+import io.surestate.sim.trace.TraceBounds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -91,6 +93,12 @@ public final class Simulate implements Callable<Integer> {
             description =
                     "swf, philly, gavel, openb: also run your own scheduler, a program on the scheduler library, with this shell command; may be repeated.")
     private List<String> schedulers = List.of();
+
+    @Option(
+            names = "--telemetry",
+            paramLabel = "FILE",
+            description = "swf, philly, gavel: readings of the nodes for --scheduler, as CSV.")
+    private String telemetry = "";
 
     @Option(
             names = "--plot",
@@ -192,6 +200,7 @@ public final class Simulate implements Callable<Integer> {
         placement.note(uses);
         return uses.note("--policy", !policies.isEmpty(), TraceFile.POLICY_FORMATS)
                 .note("--scheduler", !schedulers.isEmpty(), TraceFile.SCHEDULER_FORMATS)
+                .note("--telemetry", !telemetry.isEmpty(), TraceFile.QUEUE_FORMATS)
                 .note("--rules", !rules.isEmpty(), List.of(TraceFile.SACCT))
                 .note("--plot", !plot.isEmpty(), TraceFile.PLOTTED_FORMATS);
     }
@@ -240,7 +249,7 @@ public final class Simulate implements Callable<Integer> {
         QueueSimulation simulation = QueueSimulation.of(
                 trace,
                 policies,
-                new QueueSimulation.Schedulers(schedulers, faults.restartSeconds()),
+                new QueueSimulation.Schedulers(schedulers, faults.restartSeconds(), telemetry()),
                 queue,
                 demand.nodeProcessors(),
                 gangSetup);
@@ -250,6 +259,17 @@ public final class Simulate implements Callable<Integer> {
         }
         page.write(() -> QueueCurves.of(trace.name(), rows));
         QueueTable.print(context.out(), output.format(), rows, simulation.notes(rows));
+    }
+
+    private TelemetryTrace telemetry() {
+        if (telemetry.isEmpty()) {
+            return TelemetryTrace.NONE;
+        }
+        if (schedulers.isEmpty()) {
+            throw CliException.usage("--telemetry: given without --scheduler (expected: both)");
+        }
+        Path file = Path.of(telemetry);
+        return TraceErrors.of(file, () -> TelemetryTrace.read(file, TraceBounds.ordinary()));
     }
 
     private Optional<GangSetup> gangSetup() {

@@ -1,8 +1,10 @@
 package io.surestate.sim.external;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeReading;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.SchedulerMessage;
@@ -15,10 +17,13 @@ import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +39,8 @@ public final class ExternalScheduler implements AutoCloseable {
     private final BuiltinPlacer placer = new BuiltinPlacer();
     private final WatchResponse.Builder changes = WatchResponse.newBuilder();
     private final Map<String, NodeState> nodeStates = new HashMap<>();
+    private final boolean wantsTelemetry;
+    private List<TelemetryTrace.Timed> unsent = List.of();
     private long wakeMillis;
 
     /** Starts the command. The jobs that the cluster has by now stay as they are, and the scheduler sees only their allocations. */
@@ -41,7 +48,9 @@ public final class ExternalScheduler implements AutoCloseable {
         this.cluster = cluster;
         this.process = SchedulerProcess.start(command);
         try {
-            this.name = process.read(SchedulerMessage.MessageCase.NAME).getName();
+            SchedulerMessage first = process.read(SchedulerMessage.MessageCase.NAME);
+            this.name = first.getName();
+            this.wantsTelemetry = first.getTelemetry();
         } catch (SchedulerFailure failed) {
             process.close();
             throw failed;
@@ -75,6 +84,36 @@ public final class ExternalScheduler implements AutoCloseable {
         }
     }
 
+    /** Gives it these readings as their times come, if it has asked for telemetry. */
+    public void supply(TelemetryTrace trace) {
+        for (TelemetryTrace.Timed timed : trace.readings()) {
+            String node = timed.reading().getNode();
+            if (!nodeStates.containsKey(node)) {
+                throw new SchedulerFailure(Names.message(
+                        "node of --telemetry",
+                        node,
+                        "one of the replay's, such as " + Collections.min(nodeStates.keySet())));
+            }
+        }
+        unsent = wantsTelemetry ? trace.readings() : List.of();
+    }
+
+    /** Takes the readings up to now, and returns the last of each node. */
+    private Collection<NodeReading> dueReadings() {
+        Map<String, NodeReading> latest = new TreeMap<>();
+        int due = 0;
+        for (; due < unsent.size() && unsent.get(due).millis() <= cluster.timeMillis(); due++) {
+            TelemetryTrace.Timed timed = unsent.get(due);
+            latest.put(
+                    timed.reading().getNode(),
+                    timed.reading().toBuilder()
+                            .setAgeMillis(cluster.timeMillis() - timed.millis())
+                            .build());
+        }
+        unsent = unsent.subList(due, unsent.size());
+        return latest.values();
+    }
+
     /** The name that it has given itself. */
     public String name() {
         return name;
@@ -96,7 +135,7 @@ public final class ExternalScheduler implements AutoCloseable {
     /** Has it decide once. Returns its evictions and the gangs that it has placed, which are yet to be committed. */
     public List<GangPlacement> round() {
         changes.setRevision(cluster.revision()).setTimeMillis(cluster.timeMillis());
-        process.write(SimulatorMessage.newBuilder().setRound(changes));
+        process.write(SimulatorMessage.newBuilder().setRound(changes).addAllReadings(dueReadings()));
         changes.clear();
         while (true) {
             SchedulerMessage message =
@@ -110,9 +149,10 @@ public final class ExternalScheduler implements AutoCloseable {
         }
     }
 
-    /** Returns the time by which it wants its next round, or 0. */
+    /** Returns the time by which it wants its next round, or the next reading comes. It is 0 if there is neither. */
     public long wakeMillis() {
-        return wakeMillis;
+        long reading = unsent.isEmpty() ? 0 : unsent.get(0).millis();
+        return wakeMillis == 0 || reading == 0 ? Math.max(wakeMillis, reading) : Math.min(wakeMillis, reading);
     }
 
     /** Commits a gang of its last round. */

@@ -13,6 +13,7 @@ import io.surestate.sim.batch.Dispatcher;
 import io.surestate.sim.external.ExternalScheduler;
 import io.surestate.sim.external.PlainNodes;
 import io.surestate.sim.external.SchedulerFailure;
+import io.surestate.sim.external.TelemetryTrace;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,6 +93,11 @@ public final class ExternalDispatcher implements Dispatcher, AutoCloseable {
                 },
                 Optional.empty(),
                 restartSeconds);
+    }
+
+    /** Gives the scheduler these readings as their times come. */
+    public void supply(TelemetryTrace telemetry) {
+        scheduler.supply(telemetry);
     }
 
     /** The name that the scheduler has given itself. */
