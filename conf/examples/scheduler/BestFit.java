@@ -23,9 +23,7 @@ public class BestFit {
             // The minimum of an elastic job comes first.
             List<Task> tasks = job.tasks().stream().sorted(Comparator.comparing(Task::optional)).toList();
             for (Task task : tasks) {
-                Optional<Node> best = round.nodes().stream()
-                        .filter(node -> node.fits(task))
-                        .min(Comparator.comparingDouble(BestFit::unused));
+                Optional<Node> best = round.nodesFor(task).stream().min(Comparator.comparingDouble(BestFit::unused));
                 if (best.isPresent()) {
                     round.place(task, best.get());
                 } else if (!task.optional()) {

@@ -14,8 +14,7 @@ def schedule(round: Round) -> None:
             round.place_builtin(job)
             continue
         for task in sorted(job.tasks, key=lambda task: task.optional):  # an elastic job's minimum first
-            nodes = [node for node in round.nodes if node.fits(task)]
-            if nodes:
+            if nodes := round.nodes_for(task):
                 round.place(task, min(nodes, key=unused))
             elif not task.optional:
                 round.leave_pending(job, "no node has room")

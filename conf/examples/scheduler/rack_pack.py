@@ -1,4 +1,8 @@
-"""Packs by rack: a job gets the fullest rack that holds it, or else the emptiest racks of a wider domain."""
+"""Packs by rack: a job gets the fullest rack that holds it, or else the emptiest racks of a wider domain.
+
+It reserves nothing, ignores domainWait, gives an elastic group its minimum, and uses only nodes of innermost domains.
+A level that one group requires binds the whole job. A job with other constraints or with spares waits with a reason.
+"""
 
 from surestate.scheduler import PendingJob, Round, Task, TopologyDomain, run
 

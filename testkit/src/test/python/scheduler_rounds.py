@@ -7,6 +7,7 @@ import warnings
 from surestate.scheduler import message
 from surestate.scheduler._cache import Cache
 from surestate.scheduler._health import Health
+from surestate.scheduler._offer import Kind, Offer
 from surestate.scheduler._proto import grpc
 from surestate.scheduler._round import run_round
 from surestate.scheduler._silence import until_silent
@@ -43,10 +44,77 @@ class Rounds(unittest.TestCase):
         return message("PlaceGangResponse", reason="full")
 
     def decide(self, function, *jobs):
-        return [gang for _, gang in run_round(self.cache, function, list(jobs), 0, self.placer)]
+        return [gang for _, gang in run_round(self.cache, function, Offer(jobs), 0, self.placer)]
 
     def free(self):
         return self.cache.nodes()["n"]
+
+    def test_further_calls_of_the_placer_send_only_what_has_changed(self):
+        a, b, c, d, e = jobs = [self.job(uid, {}) for uid in "abcde"]
+
+        def placer(request):
+            self.asked.append((request.step, [gang.job_uid for gang in request.assumed], list(request.withdrawn)))
+            gang = {"placements": [{"group": "g", "node": "n"}]}
+            return message("PlaceGangResponse", gang=gang, next_step=request.step + 1, session_lost=request.step == 3)
+
+        def function(round):
+            round.place_builtin(a)
+            round.place_builtin(b)
+            round.leave_pending(a, "")
+            round.place(c.tasks[0], round.nodes[0])
+            round.place_builtin(d)
+            round.place_builtin(e)
+
+        run_round(self.cache, function, Offer(jobs), 0, placer)
+        self.assertEqual(self.asked, [(0, [], []), (1, [], []), (2, ["c"], ["a"]), (3, [], []), (0, list("bcd"), [])])
+
+    def test_only_a_claim_or_the_placer_on_all_nodes_asks_for_a_turn(self):
+        claims, delegated, left, narrowed, _ = jobs = [self.job(uid, {}) for uid in "abcde"]
+
+        def function(round):
+            self.assertFalse(round.claim_turn(claims))
+            round.leave_pending(claims, "it waits")
+            round.place_builtin(delegated)
+            round.place_builtin(left)
+            round.leave_pending(left, "not now")
+            round.place_builtin(narrowed, round.nodes)
+
+        self.decide(function, *jobs)
+        self.assertEqual([job._claims for job in jobs], [True, True, False, False, False])
+
+    def test_a_turn_frees_what_is_held_and_hides_other_reserved_nodes(self):
+        self.tell(node={"name": "reserved", "status": {"state": "NODE_STATE_READY"}})
+        job = self.job("a", {})
+        self.tell(job={"uid": "a", "spec": job.message.spec, "status": {"phase": "JOB_PHASE_PENDING", "turn": {"hold": "h"}}})
+        held = {"node": "n", "hold": "h", "state": "ALLOCATION_STATE_HELD", "task": {"job_uid": "a", "group": "g"}}
+        self.tell(allocation={**held, "claim": gpus(2)})
+
+        def function(round):
+            self.assertEqual([node.device_milli for node in round.nodes], [4000])
+            self.assertTrue(round.claim_turn(job) and round.place_builtin(job))
+
+        [(_, gang)] = run_round(self.cache, function, Offer([job], Kind.TURN, reserved={"n", "reserved"}), 0, None)
+        self.assertEqual(gang.placements[0].claim, message("Claim", **gpus(2)))
+        self.assertEqual(self.free().devices, {0: 1000, 1: 1000, 2: 0, 3: 1000})
+
+    def test_the_nodes_for_a_task_follow_the_round(self):
+        job = self.job("a", {"count": 4})
+
+        def function(round):
+            round.place(job.tasks[0], round.nodes_for(job.tasks[0])[0])
+            self.assertEqual(round.nodes_for(job.tasks[0]), [])
+            round.unplace(job.tasks[0])
+            self.assertEqual(round.nodes_for(job.tasks[0]), round.nodes)
+
+        self.decide(function, job)
+
+    def test_a_reading_ages_and_must_be_asked_for(self):
+        self.assertRaisesRegex(ValueError, "not asked for", lambda: self.free().telemetry)
+        self.cache.readings.wanted = True
+        self.assertEqual(self.free().telemetry.age_millis, float("inf"))
+        self.cache.readings.add([message("NodeReading", node="n", age_millis=5)], 100)
+        self.assertEqual([self.cache.readings.advance(150), self.cache.readings.advance(200)], [True, False])
+        self.assertEqual(self.free().telemetry.age_millis, 105)
 
     def test_nominations_claim_what_is_being_released(self):
         for state, claim in ("RELEASING", gpus(0, 1)), ("NOMINATED", gpus(1, 2)):

@@ -12,6 +12,7 @@ from ._connection import Connection
 from ._domains import TopologyDomain
 from ._jobs import PendingJob, Task
 from ._nodes import Node
+from ._readings import Reading
 from ._round import Round
 from ._running import RunningJob
 from ._scheduler import Scheduler, run
@@ -21,6 +22,7 @@ __all__ = [
     "Connection",
     "Node",
     "PendingJob",
+    "Reading",
     "Round",
     "RunningJob",
     "Scheduler",

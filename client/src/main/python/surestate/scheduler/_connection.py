@@ -121,12 +121,16 @@ class Connection:
 
         It ends with SurestateError, as after a failover, unless a thread ends it with `close`.
         """
-        return Stream(lambda stop: self._watch(request, stop))
+        return Stream(lambda stop: self._watch("Watch/WatchChanges", request, stop))
 
-    def _watch(self, request: messages.WatchRequest, stop: Stop) -> Generator[messages.WatchResponse, None, None]:
+    def watch_telemetry(self) -> Stream[messages.WatchTelemetryResponse]:
+        """The responses of one call of Schedulers/WatchTelemetry, which ends as a watch does."""
+        return Stream(lambda stop: self._watch("Schedulers/WatchTelemetry", message("WatchTelemetryRequest"), stop))
+
+    def _watch(self, method: str, request: Message, stop: Stop) -> Generator[Message, None, None]:
         with self._lock:
             server = self._server
-            call = server.start("unary_stream", "Watch/WatchChanges", request, self._metadata())
+            call = server.start("unary_stream", method, request, self._metadata())
             self._watches.add(call)
         try:
             with stop.interrupting(call.cancel):

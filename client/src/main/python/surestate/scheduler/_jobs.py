@@ -12,6 +12,13 @@ from .messages import message
 WHOLE = 1000
 PENDING = enum("JOB_PHASE_PENDING")
 RUNNING = enum("JOB_PHASE_RUNNING")
+_TYPES = {
+    enum("JOB_TYPE_AI_TRAINING"): "training",
+    enum("JOB_TYPE_HPC"): "hpc",
+    enum("JOB_TYPE_BATCH"): "batch",
+    enum("JOB_TYPE_SERVICE"): "service",
+    enum("JOB_TYPE_INFERENCE"): "inference",
+}
 
 # Fields of Resources and of DeviceRequest that only the built-in placer assigns.
 _BUILTIN_RESOURCES = (
@@ -53,10 +60,14 @@ class Task:
 
 
 class PendingJob:
-    """A job that waits for a placement. message is its Job message."""
+    """A job that waits for a placement.
+
+    message: its Job message. type: one of "training", "hpc", "batch", "service" and "inference", or empty.
+    """
 
     def __init__(self, job: messages.Job, clock: Clock | None = None) -> None:
         self.message = job
+        self.type: str = type_of(job)
         self.uid: str = job.uid
         self.name: str = job.name
         self.tenant: str = job.tenant
@@ -69,11 +80,27 @@ class PendingJob:
         self._retry_at = 0.0
         self._retry_revision = 0
         self._excluded: frozenset[str] = frozenset()
+        # Whether the function has claimed its turn, once a round has had the job.
+        self._claims: bool | None = None
+        # The hold of the last turn for which it has had a round.
+        self._offered_hold = ""
+        self._update(job)
+
+    def _update(self, job: messages.Job) -> None:
+        """Takes a newer message. Each round reads these of every job, and reading messages is slow."""
+        status = job.status
+        self.message = job
+        self._known_reason: str = status.scheduler_reason
+        self._is_claimed: bool = status.HasField("turn")
+        self._hold: str = status.turn.hold
+        self._not_before_millis: int = status.not_before_millis
+        self._moving: bool = status.phase == RUNNING
+        vars(self).pop("_requirements", None)
 
     @property
     def moving(self) -> bool:
         """Whether it runs, and must leave a draining node."""
-        return bool(self.message.status.phase == RUNNING)
+        return self._moving
 
     @AssignableProperty
     def run_millis(self) -> int:
@@ -123,8 +150,25 @@ class PendingJob:
         )
 
     @cached_property
+    def _is_builtin_only(self) -> bool:
+        return any(map(is_builtin_only, self.message.spec.groups))
+
+    @cached_property
+    def _requirements(self) -> object:
+        """Equal for jobs that the built-in placer treats alike."""
+        spec = self.message.spec
+        sizes = [(g.count, g.min_count, g.target_count, g.spares, g.topology.SerializeToString()) for g in spec.groups]
+        kind = (spec.type, spec.classification.type, spec.topology.SerializeToString())
+        return (self.tenant, spec.time_limit_millis, *kind, *sizes, *self._shapes)
+
+    @cached_property
     def _shapes(self) -> list[bytes]:
         return [_shape(group) for group in self.message.spec.groups]
+
+
+def type_of(job: messages.Job) -> str:
+    """The type that a job states, or else the one that the cluster has detected."""
+    return _TYPES.get(job.spec.classification.type) or _TYPES.get(job.spec.type, "")
 
 
 def is_builtin_only(group: messages.TaskGroup) -> bool:

@@ -30,9 +30,12 @@ class Lease:
         # Set once the tenant is known to which the credentials are bound; empty = none.
         self.identified = threading.Event()
         self.tenant = ""
+        self.holder = f"{socket.gethostname()[:200]}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
+        # The nodes that the queue keeps for jobs that do not fit yet, as of the last renewal that has asked.
+        self.wants_reserved_nodes = False
+        self.reserved_nodes: frozenset[str] = frozenset()
         self._name = name
         self._connection = connection
-        self._holder = f"{socket.gethostname()[:200]}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
         self._renewed = threading.Condition()
         self._granted = False
         self._active_until = 0.0
@@ -78,7 +81,8 @@ class Lease:
         if time.monotonic() >= self._clock_at:
             self._connection.cluster_millis(_CALL_SECONDS, ask=True)
             self._clock_at = time.monotonic() + _CLOCK_SECONDS
-        request = message("RenewLeaseRequest", scheduler=self._name, holder=self._holder, active=self._granted)
+        request = message("RenewLeaseRequest", scheduler=self._name, holder=self.holder, active=self._granted)
+        request.with_reserved_nodes = self.wants_reserved_nodes
         try:
             lease = self._connection.call("Schedulers/RenewLease", request, _CALL_SECONDS)
         except SurestateError as error:
@@ -87,5 +91,6 @@ class Lease:
             self._granted, self._active_until = True, time.monotonic() + _UNELECTED_SECONDS
             return "is active, like every copy, because servers before 0.5.0 have no leases"
         self._granted = lease.granted
+        self.reserved_nodes = frozenset(lease.reserved_nodes)
         self._active_until = time.monotonic() + lease.lease_millis / 1000 if lease.granted else 0
         return "is active" if lease.granted else f"stands by for {lease.holder or 'the lease of a new leader'}"

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable
 from . import _filters, messages
 from ._jobs import WHOLE, Task, is_builtin_only
 from ._proto import enum
+from ._readings import Reading, Readings
 from .messages import message
 
 _RELEASING = enum("ALLOCATION_STATE_RELEASING")
@@ -66,12 +67,14 @@ class Node:
         "_cores_read",
         "_counted",
         "_hardware",
+        "_readings",
         "_whole_cores",
         "_fraction_max",
         "_fits",
     )
 
-    def __init__(self, hardware: Hardware, allocations: Iterable[messages.Allocation]) -> None:
+    def __init__(self, hardware: Hardware, allocations: Iterable[messages.Allocation], readings: Readings) -> None:
+        self._readings = readings
         self.message = hardware.message
         self.name: str = self.message.name
         self.allocations = list(allocations)
@@ -98,6 +101,11 @@ class Node:
     @cores.setter
     def cores(self, cores: dict[int, int]) -> None:
         self._cores, self._cores_read = cores, True
+
+    @property
+    def telemetry(self) -> Reading:
+        """Its latest reading. The scheduler must have asked for telemetry."""
+        return self._readings.of(self.name)
 
     def fits(self, task: Task) -> bool:
         """Whether Round.place can put the task here. It heeds node selectors, pools and classes, but no topology."""

@@ -4,28 +4,24 @@ from __future__ import annotations
 
 import inspect
 import math
-import re
 import warnings
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable
 from functools import cached_property
 
 from .._errors import SurestateError
 from . import messages
 from ._cache import Cache
 from ._domains import TopologyDomain, build_tree
-from ._jobs import RUNNING, PendingJob, Task, is_builtin_only
+from ._jobs import RUNNING, PendingJob, Task
 from ._nodes import Node
-from ._proto import enum
+from ._offer import Kind, Offer
+from ._placer import Placer, PlacerSession
+from ._reasons import CHARS_MAX, printable
 from ._running import RunningJob
 from .messages import message
 
-_BOUND = enum("ALLOCATION_STATE_BOUND")
 _ASSUMED_MAX = 10_000
-_REASON_CHARS_MAX = 500
 _TIMER_MILLIS_MAX = 366 * 24 * 3_600_000
-
-# Answers a PlaceGangRequest.
-Placer = Callable[[messages.PlaceGangRequest], messages.PlaceGangResponse]
 
 
 class Round:
@@ -36,22 +32,37 @@ class Round:
     now_millis: cluster time.
     """
 
-    def __init__(self, cache: Cache, jobs: Sequence[PendingJob], now_millis: int, placer: Placer) -> None:
-        self._nodes = cache.nodes()
-        self.jobs = list(jobs)
+    def __init__(self, cache: Cache, offer: Offer, now_millis: int, placer: Placer) -> None:
+        held_by = cache.bound_to if offer.kind is Kind.MOVE else cache.held_for
+        own = [] if offer.is_general else [one for job in offer.jobs for one in held_by(job.uid)]
+        closed = set(offer.reserved) - {one.node for one in own}
+        nodes = cache.nodes()
+        self._nodes = {name: node for name, node in nodes.items() if name not in closed} if closed else nodes
+        self.jobs = sorted(offer.jobs, key=lambda job: (-job.priority, job.uid))
         self.nodes = list(self._nodes.values())
         self.now_millis = now_millis
         self._cache = cache
-        self._placer = placer
-        self._offered = set(jobs)
+        self._offer = offer
+        self._placer = PlacerSession(
+            cache.session, placer, self._assumed, lambda job: self._gang(job) if job in self._placed else None
+        )
+        self._offered = set(offer.jobs)
+        # The jobs whose turn the function has claimed, and those that it has last given to the built-in placer.
+        self._claimed: set[PendingJob] = set()
+        self._delegated: set[PendingJob] = set()
+        # The placements and evictions that are not committed.
+        self._uncommitted = sum(len(gang.placements) or len(gang.evictions) for gang in cache.assumed.values())
         self._placed: dict[PendingJob, dict[tuple[str, int], messages.Placement]] = {}
         self._reasons: dict[PendingJob, str] = {}
         self._victims: dict[RunningJob, str] = {}
-        self._moves = any(job.moving for job in jobs)
+        # The nodes that may still fit a shape of tasks, until resources are given back.
+        self._fitting: dict[bytes, list[Node]] = {}
         # The placer's reasons by request, until resources are given back; and its failure.
         self._misfits: dict[object, str] = {}
         self._failure = ""
         self._over = False
+        for allocation in own:
+            self._add(allocation.node, allocation.claim, 1)
 
     @property
     def running(self) -> list[messages.Job]:
@@ -67,12 +78,13 @@ class Round:
 
     @cached_property
     def preemptible(self) -> list[RunningJob]:
-        """Those of them that are this scheduler's. A round in which a job moves has none."""
+        """Those of them that are this scheduler's. A round in which jobs move or have their turn has none."""
         return list(self._own)
 
     @cached_property
     def _own(self) -> dict[RunningJob, None]:
-        return {job: None for job in self._cache.running() if self._cache.is_own(job.message) and not self._moves}
+        running = self._cache.running() if self._offer.is_general else []
+        return {job: None for job in running if self._cache.is_own(job.message)}
 
     @cached_property
     def domains(self) -> list[TopologyDomain]:
@@ -88,6 +100,22 @@ class Round:
     @cached_property
     def _domain_root(self) -> TopologyDomain:
         return build_tree(self._nodes.values())
+
+    def nodes_for(self, task: Task) -> list[Node]:
+        """The nodes that the task fits now. With many jobs, this is much faster than asking each node."""
+        nodes = [node for node in self._fitting.get(task._shape, self._nodes.values()) if node.fits(task)]
+        if not task.job._excluded:
+            self._fitting[task._shape] = nodes
+        return list(nodes)
+
+    def claim_turn(self, job: PendingJob) -> bool:
+        """Lets the job wait in the built-in queue, by priority and share, and returns whether its turn has come.
+
+        In that round, what the queue has held for it is free. The claim ends with the first round that omits it.
+        """
+        self._require_offered(job)
+        self._claimed.add(job)
+        return self._offer.kind is not Kind.WAITING
 
     def place(self, task: Task, node: Node, devices: Collection[int] | None = None) -> None:
         """Gives the task cores, memory and devices of a node that it fits, and deducts them.
@@ -106,6 +134,7 @@ class Round:
             raise ValueError(f"{which}: does not fit {node.name} (expected: a node of this round for which fits holds)")
         placement = message("Placement", group=task.group.name, index=task.index, node=node.name, claim=claim)
         placement.node_epoch = node.message.status.epoch
+        self._placer.changed(task.job)
         self._take(task.job, placement)
 
     def unplace(self, task: Task) -> None:
@@ -113,38 +142,48 @@ class Round:
         self._require_offered(task.job)
         placement = self._placed.get(task.job, {}).pop((task.group.name, task.index), None)
         if placement is not None:
-            self._add(placement.node, placement.claim, 1)
-            self._misfits.clear()
+            self._give_back(task.job, placement)
             if not self._placed[task.job]:
                 del self._placed[task.job]
 
     def place_builtin(self, job: PendingJob, nodes: Iterable[Node] | None = None) -> bool:
-        """Has the built-in placer place the whole job, on any nodes or on these, or leaves it pending with a reason."""
+        """Has the built-in placer place the whole job, on any nodes or on these, or leaves it pending with a reason.
+
+        Without nodes, a job that does not fit claims its turn.
+        """
         self.leave_pending(job, "")
         names = None if nodes is None else tuple(dict.fromkeys(node.name for node in nodes))
-        request = (_requirements(job), names)
-        reason = self._failure or self._misfits.get(request) or self._ask_placer(job, names)
-        if reason:
-            self._reasons[job] = self._misfits[request] = reason
+        if self._offer.kind is Kind.TURN and self._place_as_held(job, names):
+            reason = ""
+        else:
+            request = (job._requirements, names)
+            reason = self._failure or self._misfits.get(request) or self._ask_placer(job, names)
+            if reason:
+                self._reasons[job] = self._misfits[request] = reason
+        if names is None:
+            self._delegated.add(job)
         return not reason
 
     def leave_pending(self, job: PendingJob, reason: str) -> None:
         """Gives back what the job's tasks have got in this round, and tells its owner why it waits."""
         self._require_offered(job)
         _require_text(reason)
+        self._delegated.discard(job)
         for placement in self._placed.pop(job, {}).values():
-            self._add(placement.node, placement.claim, 1)
-            self._misfits.clear()
+            self._give_back(job, placement)
         self._reasons[job] = reason
 
     def preempt(self, job: RunningJob, reason: str = "") -> None:
         """Stops the job, which then waits again, and frees its resources for the rest of this round."""
         _require_text(reason)
         self._require_preemptible(job)
-        if job not in self._victims:
-            self._add_allocations(job, 1)
-            self._misfits.clear()
+        known = job in self._victims
         self._victims[job] = reason
+        if not known:
+            self._add_allocations(job, 1)
+            self._forget_misfits()
+            self._placer.evicted(job.uid, self._eviction(job))
+            self._uncommitted += len(job.allocations)
 
     def reprieve(self, job: RunningJob) -> bool:
         """Takes back preempt, unless this round has placed tasks on the job's resources. Returns whether it runs on."""
@@ -156,6 +195,8 @@ class Round:
             self._add_allocations(job, 1)
             return False
         del self._victims[job]
+        self._placer.reprieved(job.uid)
+        self._uncommitted -= len(job.allocations)
         return True
 
     def wake_after(self, millis: float) -> None:
@@ -172,7 +213,7 @@ class Round:
             self._add(allocation.node, allocation.claim, sign)
 
     def _eviction(self, job: RunningJob) -> messages.GangPlacement:
-        reason = printable(self._victims[job])[: _REASON_CHARS_MAX // 2]
+        reason = printable(self._victims[job])[: CHARS_MAX // 2]
         evictions = [{"allocation": _reference(one), "reason": reason} for one in job.allocations]
         return message("GangPlacement", evictions=evictions)
 
@@ -194,6 +235,34 @@ class Round:
     def _take(self, job: PendingJob, placement: messages.Placement) -> None:
         self._placed.setdefault(job, {})[placement.group, placement.index] = placement
         self._add(placement.node, placement.claim, -1)
+        self._uncommitted += 1
+
+    def _give_back(self, job: PendingJob, placement: messages.Placement) -> None:
+        self._add(placement.node, placement.claim, 1)
+        self._uncommitted -= 1
+        self._placer.changed(job)
+        self._forget_misfits()
+
+    def _forget_misfits(self) -> None:
+        self._misfits.clear()
+        self._fitting.clear()
+
+    def _place_as_held(self, job: PendingJob, names: tuple[str, ...] | None) -> bool:
+        """Takes the placements that the queue has chosen, unless this round has given them to another job."""
+        allowed = self._nodes.keys() if names is None else self._nodes.keys() & set(names)
+        for held in self._cache.held_for(job.uid):
+            if held.node in allowed:
+                placement = message("Placement", group=held.task.group, index=held.task.index, claim=held.claim)
+                placement.node, placement.node_epoch = held.node, self._nodes[held.node].message.status.epoch
+                self._placer.changed(job)
+                self._take(job, placement)
+            if held.node not in allowed or self._nodes[held.node]._lacks(held.claim):
+                self.leave_pending(job, "")
+                return False
+        return job in self._placed
+
+    def _assumed(self) -> list[messages.GangPlacement]:
+        return [*self._cache.assumed.values(), *map(self._eviction, self._victims), *map(self._gang, self._placed)]
 
     def _add(self, node: str, claim: messages.Claim, sign: int) -> None:
         if node in self._nodes:
@@ -204,14 +273,11 @@ class Round:
         """Returns why it does not fit."""
         if nodes == ():
             return "its scheduler offers it no node"
-        assumed = [*self._cache.assumed.values(), *map(self._eviction, self._victims), *map(self._gang, self._placed)]
-        if sum(len(gang.placements) or len(gang.evictions) for gang in assumed) > _ASSUMED_MAX:
+        if self._uncommitted > _ASSUMED_MAX:
             self._failure = "its scheduler first commits the jobs before it"
             return self._failure
         try:
-            response = self._placer(
-                message("PlaceGangRequest", tenant=job.tenant, job_uid=job.uid, assumed=assumed, nodes=nodes)
-            )
+            response = self._placer.place(job, nodes)
         except SurestateError as error:
             why = "it needs servers of version 0.5.0" if error.code == "UNSUPPORTED" else error
             self._failure = f"the built-in placer did not answer: {why}"
@@ -242,7 +308,7 @@ class Round:
         if job in self._placed:
             return "its scheduler has placed only some of its tasks"
         reason = self._reasons.get(job, "")
-        if reason and reason not in self._misfits.values() and any(map(is_builtin_only, job.message.spec.groups)):
+        if reason and job._is_builtin_only and reason not in self._misfits.values():
             return reason + "; it has requests that only the built-in placer assigns"
         return reason
 
@@ -251,22 +317,13 @@ Function = Callable[[Round], object]
 
 
 def run_round(
-    cache: Cache,
-    function: Function,
-    jobs: list[PendingJob],
-    now_millis: int,
-    placer: Placer,
-    leaving: Sequence[messages.Allocation] = (),
+    cache: Cache, function: Function, offer: Offer, now_millis: int, placer: Placer
 ) -> list[tuple[PendingJob, messages.GangPlacement]]:
-    """Returns the evictions and the complete gangs, and assumes them. With leaving allocations, the one job moves."""
+    """Returns the evictions and the complete gangs, and assumes them."""
     cache.clock.now_millis = now_millis
-    if not leaving:
+    if offer.is_general:
         cache.clock.wake_millis = 0
-    current = Round(cache, sorted(jobs, key=lambda job: (-job.priority, job.uid)), now_millis, placer)
-    for node in current.nodes if leaving else ():
-        for allocation in node.allocations:
-            if allocation.task.job_uid == jobs[0].uid and allocation.state == _BOUND:
-                current._add(node.name, allocation.claim, 1)
+    current, leaving = Round(cache, offer, now_millis, placer), offer.leaving
     try:
         _check_result(function(current))
     finally:
@@ -284,15 +341,12 @@ def run_round(
     gangs[:0] = [(PendingJob(job.message, cache.clock), current._eviction(job)) for job in current._victims]
     for job, gang in gangs:
         cache.assume(job.uid, gang)
-    for job in jobs:
+    for job in offer.jobs:
+        job._claims = not job._moving and (job in current._claimed or job in current._delegated)
         # A conflict stays the reason while it keeps the job off some nodes.
         if job.uid not in cache.assumed and not job._excluded:
             job._reason = current._reason(job)
     return gangs
-
-
-def printable(reason: str) -> str:
-    return re.sub("[\x00-\x1f\x7f-\x9f\ud800-\udfff]", " ", reason[:_REASON_CHARS_MAX])
 
 
 def _require_text(reason: object) -> None:
@@ -312,11 +366,3 @@ def _check_result(result: object) -> None:
     values = result if isinstance(result, (list, tuple, set, dict)) else [result]
     if any(value is not None and not isinstance(value, int) for value in values):
         warnings.warn("what the function returns is ignored (expected: it calls round.place)", stacklevel=1)
-
-
-def _requirements(job: PendingJob) -> object:
-    """Equal for jobs that the built-in placer treats alike."""
-    spec = job.message.spec
-    sizes = [(g.count, g.min_count, g.target_count, g.spares, g.topology.SerializeToString()) for g in spec.groups]
-    kind = (spec.type, spec.classification.type, spec.topology.SerializeToString())
-    return (job.tenant, spec.time_limit_millis, *kind, *sizes, *job._shapes)

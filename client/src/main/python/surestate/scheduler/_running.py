@@ -6,17 +6,19 @@ from collections.abc import Iterable
 
 from . import messages
 from ._clock import AssignableProperty, Clock
+from ._jobs import type_of
 
 
 class RunningJob:
     """A job that runs.
 
-    message, allocations: its Job message, and the Allocation messages of its tasks.
+    message, allocations: its Job message, and the Allocation messages of its tasks. type: as for a PendingJob.
     cpu_milli, memory_bytes, device_milli: what those hold together.
     """
 
     def __init__(self, job: messages.Job, allocations: Iterable[messages.Allocation], clock: Clock) -> None:
         self.message = job
+        self.type: str = type_of(job)
         self.uid: str = job.uid
         self.name: str = job.name
         self.tenant: str = job.tenant

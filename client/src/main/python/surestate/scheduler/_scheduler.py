@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import logging
 import os
 import queue
@@ -16,13 +17,17 @@ from functools import partial
 from .._errors import SurestateError
 from . import messages
 from ._cache import Cache
+from ._claims import Claims
 from ._clock import Clock
 from ._connection import Connection
 from ._health import HANG_SECONDS, Health
 from ._jobs import PendingJob
 from ._lease import Lease
+from ._offer import Kind, Offer
 from ._proto import enum
-from ._round import Function, printable, run_round
+from ._readings import Readings
+from ._reasons import Reasons
+from ._round import Function, run_round
 from ._simulation import simulate
 from .messages import message
 
@@ -34,8 +39,7 @@ _BACKOFF_SECONDS_MAX = 10.0
 _PERMANENT_SECONDS = 300.0
 _EXCLUDED_SECONDS = 10.0
 _PLACER_SECONDS = 10.0
-_REASON_SECONDS = 5.0
-_REASONS_PER_SECOND = 100
+_TURN_TASKS_MAX = 1000
 _STALLED_REPORTS_MAX = 1000
 _PLAN_BYTES = 16 << 10
 _CALLS_MAX = 16
@@ -47,16 +51,19 @@ _LIMITS = (_RESERVATION, enum("CONFLICT_KIND_QUOTA"), enum("CONFLICT_KIND_CLASS_
 Gangs = list[tuple[PendingJob, messages.GangPlacement]]
 
 
-def run(name: str, function: Function) -> None:
+def run(name: str, function: Function, *, telemetry: bool = False) -> None:
     """Schedules the jobs that ask for this name: on the trace if ssctl simulate has started the program, and else on
-    the cluster that the variables of Connection name, until the program is interrupted."""
+    the cluster that the variables of Connection name, until the program is interrupted.
+
+    telemetry: asks for Node.telemetry, and for a round after new readings.
+    """
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(message)s")
     simulator = os.environ.get("SURESTATE_SIMULATOR")
     if simulator:
-        simulate(simulator, _valid(name), function)
+        simulate(simulator, _valid(name), function, telemetry)
         return
     with Connection() as connection, suppress(KeyboardInterrupt):
-        Scheduler(name, function, connection).run()
+        Scheduler(name, function, connection, telemetry=telemetry).run()
 
 
 def _valid(name: str) -> str:
@@ -68,7 +75,7 @@ def _valid(name: str) -> str:
 class Scheduler:
     """One copy of a scheduler. The thread in run owns the state; the others hand it their results. Single use."""
 
-    def __init__(self, name: str, function: Function, connection: Connection) -> None:
+    def __init__(self, name: str, function: Function, connection: Connection, *, telemetry: bool = False) -> None:
         self._name = _valid(name)
         self._function = function
         self._connection = connection
@@ -78,15 +85,20 @@ class Scheduler:
         self._lease = Lease(name, connection)
         self._health = Health()
         self._clock = Clock()
-        self._cache = Cache(name, "", self._clock)
+        self._readings = Readings(telemetry)
+        self._awaits_readings = telemetry
+        self._cache = Cache(name, "", self._clock, self._readings)
+        self._reasons = Reasons(connection)
+        self._claims = Claims(name, self._lease.holder, connection, self._calls)
         self._round_at = 0.0
         self._paused_until = 0.0
-        self._reports_at = 0.0
 
     def run(self) -> None:
         """Returns after stop. Raises SurestateError if the cluster refuses this caller; an outage does not end it."""
         self._start(partial(self._lease.keep, self._stopped, partial(self._post, self._wake), self._is_healthy))
         self._start(self._watch)
+        if self._readings.wanted:
+            self._start(self._watch_telemetry)
         try:
             while not self._stopped.is_set():
                 with suppress(queue.Empty):
@@ -96,12 +108,14 @@ class Scheduler:
                 now = time.monotonic()
                 if now >= max(self._round_at, self._paused_until):
                     self._round_at = now + _ROUND_SECONDS
-                    if self._cache.revision and self._lease.is_active():
+                    if self._cache.revision and self._lease.is_active() and not self._awaits_readings:
                         self._decide(now)
-                        self._report_reasons(now)
+                        self._claims.send_changes(self._cache)
+                        self._reasons.send_changes(self._cache)
         finally:
             self._stopped.set()
             self._calls.shutdown(wait=False, cancel_futures=True)
+            self._reasons.close()
 
     def stop(self) -> None:
         """From any thread."""
@@ -132,7 +146,7 @@ class Scheduler:
         """On the lease's thread, which also tells the owners of the jobs if the function hangs."""
         now = time.monotonic()
         for job in self._health.stalled_jobs(now)[:_STALLED_REPORTS_MAX]:
-            self._report(job, f"its scheduler has not decided within {HANG_SECONDS} s")
+            self._reasons.send(job, f"its scheduler has not decided within {HANG_SECONDS} s")
         return self._health.is_healthy(now)
 
     def _watch(self) -> None:
@@ -160,10 +174,27 @@ class Scheduler:
                     raise
                 self._stopped.wait(0.2)
 
+    def _watch_telemetry(self) -> None:
+        while not self._stopped.is_set():
+            try:
+                for response in self._connection.watch_telemetry():
+                    if self._stopped.is_set():
+                        return
+                    self._post(partial(self._receive, response, int(time.monotonic() * 1000)))
+            except SurestateError as error:
+                if not error.retryable and error.code != "HISTORY_CHANGED":
+                    raise
+                self._stopped.wait(0.2)
+
+    def _receive(self, response: messages.WatchTelemetryResponse, millis: int) -> None:
+        self._readings.add(response.readings, millis)
+        self._awaits_readings = False
+        self._wake()
+
     def _apply(self, events: list[messages.WatchEvent], revision: int, listed: bool, wall_offset_millis: int) -> None:
         self._clock.wall_offset_millis = wall_offset_millis
         if listed:
-            self._cache = Cache(self._name, self._lease.tenant, self._clock)
+            self._cache = Cache(self._name, self._lease.tenant, self._clock, self._readings)
         if self._cache.apply(events, revision):
             self._wake()
 
@@ -174,30 +205,39 @@ class Scheduler:
         except SurestateError:
             # The lease reports an outage.
             return
+        has_readings = self._readings.advance(int(now * 1000))
         leaving = cache.leaving()
-        ready = [job for job in cache.waiting.values() if self._is_ready(job, now, millis)]
+        turns: dict[str, list[PendingJob]] = {}
+        for job in cache.waiting.values():
+            if job._hold not in ("", job._offered_hold) and job.uid not in cache.assumed:
+                turns.setdefault(job.tenant, []).append(job)
+        ready = [job for job in cache.waiting.values() if not job._hold and self._is_ready(job, now, millis)]
         for job in ready:
             if job.uid in leaving:
-                self._round([job], millis, leaving[job.uid])
-        pending = [job for job in ready if not job.moving]
-        if pending or self._clock.is_due(millis):
-            self._round(pending, millis, [])
+                self._round(Offer([job], Kind.MOVE, leaving[job.uid]), millis)
+        # The jobs of a round may exchange what is held for them, so they need one plan, which is of one tenant.
+        for jobs in turns.values():
+            self._round(Offer(_within_one_plan(jobs), Kind.TURN, reserved=self._lease.reserved_nodes), millis)
+        pending = [job for job in ready if not job._moving]
+        if pending or has_readings or self._clock.is_due(millis):
+            self._round(Offer(pending, Kind.WAITING if self._claims.supported else Kind.WITHOUT_QUEUE), millis)
         if self._clock.wake_millis:
             self._round_at = min(self._round_at, now + (self._clock.wake_millis - millis) / 1000)
 
     def _is_ready(self, job: PendingJob, now: float, millis: int) -> bool:
         if job._excluded and now > job._retry_at + _EXCLUDED_SECONDS:
             job._excluded = frozenset()
-        wait = max(job._retry_at - now, (job.message.status.not_before_millis - millis) / 1000)
+        wait = max(job._retry_at - now, (job._not_before_millis - millis) / 1000)
         if wait > 0:
             self._round_at = min(self._round_at, now + max(wait, _BACKOFF_SECONDS_MIN))
         return wait <= 0 and job.uid not in self._cache.assumed and self._cache.revision >= job._retry_revision
 
-    def _round(self, jobs: list[PendingJob], millis: int, leaving: list[messages.Allocation]) -> None:
+    def _round(self, offer: Offer, millis: int) -> None:
+        jobs = list(offer.jobs)
         placer = partial(self._connection.call, "Schedulers/PlaceGang", timeout=_PLACER_SECONDS)
         self._health.begin(jobs, time.monotonic())
         try:
-            gangs = run_round(self._cache, self._function, jobs, millis, placer, leaving)
+            gangs = run_round(self._cache, self._function, offer, millis, placer)
         except Exception as error:
             _log.exception("the function has failed; its placements of this round are dropped")
             self._health.end(True, time.monotonic())
@@ -215,6 +255,14 @@ class Scheduler:
                 self._cache.unassume(job.uid)
             return
         revision = self._cache.revision
+        self._lease.wants_reserved_nodes |= any(job._claims for job in jobs)
+        if offer.kind is Kind.TURN:
+            for job in jobs:
+                job._offered_hold = job._hold
+                if job.uid not in self._cache.assumed:
+                    self._claims.decline(job)
+            self._calls.submit(self._commit_in_order, [gangs] if gangs else [], revision)
+            return
         evictions = [(job, gang) for job, gang in gangs if not gang.placements]
         if evictions:
             nominated = [(job, gang) for job, gang in gangs if gang.nominate]
@@ -276,27 +324,15 @@ class Scheduler:
         # A job that a limit refuses would otherwise have others preempted in vain again and again.
         permanent = any(one.permanent or (gang.nominate and one.kind in _LIMITS) for one in conflicts)
         job._retry_at = time.monotonic() + (_PERMANENT_SECONDS if permanent else job._backoff)
+        if permanent:
+            job._claims = False
         job._retry_revision = max((conflict.since_revision for conflict in conflicts), default=0)
         self._wake()
 
-    def _report_reasons(self, now: float) -> None:
-        """Each reason is a log entry, so only changes are sent, and at a limited rate."""
-        self._reports_at = max(self._reports_at, now - 1)
-        for job in self._cache.waiting.values():
-            if self._reports_at >= now:
-                return
-            if job.moving or job.uid in self._cache.assumed or now < job._report_at:
-                continue
-            reason = printable(job._reason)
-            if reason != job.message.status.scheduler_reason:
-                job._report_at = now + _REASON_SECONDS
-                self._reports_at += 1 / _REASONS_PER_SECOND
-                self._report(job, reason)
 
-    def _report(self, job: PendingJob, reason: str) -> None:
-        request = message("SetPendingReasonRequest", header={"tenant": job.tenant}, job=job.uid, reason=reason)
-        # If it fails, the job is no longer pending, or the reason is sent again.
-        self._calls.submit(self._connection.call, "Jobs/SetPendingReason", request, _REASON_SECONDS)
+def _within_one_plan(jobs: list[PendingJob]) -> list[PendingJob]:
+    tasks = itertools.accumulate(len(job.tasks) for job in jobs)
+    return jobs[: max(1, sum(total <= _TURN_TASKS_MAX for total in tasks))]
 
 
 def _plans(gangs: Gangs) -> Iterator[Gangs]:

@@ -6,12 +6,14 @@ import socket
 import struct
 
 from ._cache import Cache
+from ._offer import Kind, Offer
 from ._proto import Message, message_class
+from ._readings import Readings
 from ._round import Function, run_round
 from .messages import message
 
 
-def simulate(path: str, name: str, function: Function) -> None:
+def simulate(path: str, name: str, function: Function, telemetry: bool) -> None:
     """Returns when the run is over. An exception of the function ends it."""
     with socket.socket(socket.AF_UNIX) as simulator:
         simulator.connect(path)
@@ -31,12 +33,14 @@ def simulate(path: str, name: str, function: Function) -> None:
                 raise EOFError("the simulator has ended")
             return answer.place_gang
 
-        cache = Cache(name)
-        current = exchange(name=name)
+        cache = Cache(name, readings=Readings(telemetry))
+        current = exchange(name=name, telemetry=telemetry)
         while current is not None:
             cache.apply(current.round.events, current.round.revision)
-            jobs = list(cache.waiting.values())
+            offer = Offer(list(cache.waiting.values()), Kind.WITHOUT_QUEUE)
             millis = current.round.time_millis
-            gangs = run_round(cache, function, jobs, millis, placer) if jobs or cache.clock.is_due(millis) else []
+            cache.readings.add(current.readings, millis)
+            due = cache.readings.advance(millis) or offer.jobs or cache.clock.is_due(millis)
+            gangs = run_round(cache, function, offer, millis, placer) if due else []
             plan = message("Plan", scheduler=name, gangs=[gang for _, gang in gangs])
             current = exchange(plan=plan, wake_millis=cache.clock.wake_millis)

@@ -20,13 +20,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster's state as a watch has told it, with the placements that are sent and not yet seen. Not thread-safe. */
 final class Cache {
     private final String scheduler;
     private final String tenant;
     private final Clock clock;
+    private final Readings readings;
+
+    /** Names the sessions of the built-in placer, of which the leader thus keeps only the last. */
+    private final String session = UUID.randomUUID().toString();
+
     private final Map<String, Job> jobs = new TreeMap<>();
 
     /** The scheduler's jobs that are schedulable or must move. */
@@ -39,6 +48,9 @@ final class Cache {
     /** The bound allocations by the uid of their job. */
     private final Map<String, Map<String, Allocation>> bound = new TreeMap<>();
 
+    /** The held allocations by the id of their hold. */
+    private final Map<String, Map<String, Allocation>> held = new HashMap<>();
+
     /** The running jobs that have not changed since a round saw them. */
     private final Map<String, RunningJob> running = new HashMap<>();
 
@@ -48,7 +60,8 @@ final class Cache {
     private long revision;
 
     /** With a tenant, only its jobs are the scheduler's. */
-    Cache(String scheduler, String tenant, Clock clock) {
+    Cache(String scheduler, String tenant, Clock clock, Readings readings) {
+        this.readings = readings;
         this.clock = clock;
         this.scheduler = scheduler;
         this.tenant = tenant;
@@ -66,7 +79,9 @@ final class Cache {
 
     private boolean apply(WatchEvent event) {
         switch (event.getChangeCase()) {
-            case JOB -> put(event.getJob());
+            case JOB -> {
+                return put(event.getJob());
+            }
             case JOB_REMOVED -> {
                 jobs.remove(event.getJobRemoved());
                 forget(event.getJobRemoved());
@@ -77,19 +92,19 @@ final class Cache {
             }
             case NODE_REMOVED -> {
                 messages.remove(event.getNodeRemoved());
-                on(event.getNodeRemoved()).values().forEach(allocation -> index(allocation, false));
+                on(event.getNodeRemoved()).values().forEach(this::unindex);
                 allocations.remove(event.getNodeRemoved());
                 touch(event.getNodeRemoved());
             }
             case ALLOCATION -> {
                 on(event.getAllocation().getNode()).put(event.getAllocation().getId(), event.getAllocation());
-                index(event.getAllocation(), isBound(event.getAllocation()));
+                index(event.getAllocation());
                 touch(event.getAllocation().getNode());
             }
             case ALLOCATION_RELEASED -> {
                 on(event.getAllocationReleased().getNode())
                         .remove(event.getAllocationReleased().getId());
-                index(event.getAllocationReleased(), false);
+                unindex(event.getAllocationReleased());
                 touch(event.getAllocationReleased().getNode());
             }
             default -> {
@@ -103,29 +118,55 @@ final class Cache {
         return allocations.computeIfAbsent(node, none -> new TreeMap<>());
     }
 
-    private void index(Allocation allocation, boolean isBound) {
-        String uid = allocation.getTask().getJobUid();
-        running.remove(uid);
-        if (isBound && !uid.isEmpty()) {
-            bound.computeIfAbsent(uid, none -> new TreeMap<>()).put(allocation.getId(), allocation);
-        } else {
-            bound.computeIfPresent(uid, (same, all) -> {
-                all.remove(allocation.getId());
-                return all.isEmpty() ? null : all;
-            });
+    private void index(Allocation allocation) {
+        unindex(allocation);
+        if (allocation.hasTask() && isBound(allocation)) {
+            bound.computeIfAbsent(allocation.getTask().getJobUid(), none -> new TreeMap<>())
+                    .put(allocation.getId(), allocation);
+        } else if (allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_HELD) {
+            held.computeIfAbsent(allocation.getHold(), none -> new TreeMap<>()).put(allocation.getId(), allocation);
         }
     }
 
-    private void put(Job job) {
+    private void unindex(Allocation allocation) {
+        BiFunction<String, Map<String, Allocation>, @Nullable Map<String, Allocation>> without = (key, all) -> {
+            all.remove(allocation.getId());
+            return all.isEmpty() ? null : all;
+        };
+        running.remove(allocation.getTask().getJobUid());
+        bound.computeIfPresent(allocation.getTask().getJobUid(), without);
+        held.computeIfPresent(allocation.getHold(), without);
+    }
+
+    /** Returns false if only the scheduler's own reason or claim has arrived, which deserves no round. */
+    private boolean put(Job job) {
         running.remove(job.getUid());
-        jobs.put(job.getUid(), job);
+        Job before = jobs.put(job.getUid(), job);
         PendingJob known = waiting.get(job.getUid());
-        if (known == null || !known.update(job)) {
-            forget(job.getUid());
-            if (isOwn(job) && JobGates.isSchedulable(job)) {
-                waiting.put(job.getUid(), new PendingJob(job, clock));
-            }
+        if (before != null && known != null && known.update(job)) {
+            return !known.heldBy().equals(before.getStatus().getTurn().getHold())
+                    || (job.getStatus().hasTurn() == before.getStatus().hasTurn()
+                            && job.getStatus()
+                                    .getSchedulerReason()
+                                    .equals(before.getStatus().getSchedulerReason()));
         }
+        forget(job.getUid());
+        if (isOwn(job) && JobGates.isSchedulable(job)) {
+            waiting.put(job.getUid(), new PendingJob(job, clock));
+        }
+        return true;
+    }
+
+    /** Returns what is held for a job while it has its turn. */
+    Collection<Allocation> heldFor(String uid) {
+        PendingJob job = waiting.get(uid);
+        return job == null
+                ? List.of()
+                : held.getOrDefault(job.heldBy(), Map.of()).values();
+    }
+
+    String session() {
+        return session;
     }
 
     boolean isOwn(Job job) {
@@ -133,9 +174,9 @@ final class Cache {
     }
 
     private void forget(String uid) {
+        unassume(uid);
         waiting.remove(uid);
         running.remove(uid);
-        unassume(uid);
     }
 
     /** 0 before the first list. */
@@ -154,10 +195,10 @@ final class Cache {
     /** Returns the jobs of all schedulers that run and are not being preempted or moved, the oldest first. */
     List<RunningJob> running() {
         List<RunningJob> all = new ArrayList<>();
-        bound.forEach((uid, held) -> {
+        bound.forEach((uid, own) -> {
             Job job = jobs.get(uid);
             if (job != null && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING && !assumed.containsKey(uid)) {
-                all.add(running.computeIfAbsent(uid, none -> new RunningJob(job, held.values(), clock)));
+                all.add(running.computeIfAbsent(uid, none -> new RunningJob(job, own.values(), clock)));
             }
         });
         return Collections.unmodifiableList(all);
@@ -180,12 +221,14 @@ final class Cache {
     /** Its resources count as taken until its job changes, which a commit does in the same revision. */
     void assume(String uid, GangPlacement gang) {
         assumed.put(uid, gang);
+        heldFor(uid).forEach(allocation -> touch(allocation.getNode()));
         gang.getPlacementsList().forEach(placement -> touch(placement.getNode()));
     }
 
     void unassume(String uid) {
         GangPlacement gang = assumed.remove(uid);
         if (gang != null) {
+            heldFor(uid).forEach(allocation -> touch(allocation.getNode()));
             gang.getPlacementsList().forEach(placement -> touch(placement.getNode()));
         }
     }
@@ -200,16 +243,17 @@ final class Cache {
         return nodes;
     }
 
-    /** The same for a job that moves, which may use its own resources again. */
-    Map<String, Node> nodesWithout(String jobUid) {
-        Predicate<Allocation> own = allocation ->
-                isBound(allocation) && allocation.getTask().getJobUid().equals(jobUid);
-        List<String> used = nodes().values().stream()
-                .filter(node -> node.allocations().stream().anyMatch(own))
-                .map(Node::name)
-                .toList();
+    /** Returns the allocations of a running job. */
+    Collection<Allocation> boundTo(String uid) {
+        return bound.getOrDefault(uid, Map.of()).values();
+    }
+
+    /** Returns the same for jobs that may use these allocations of their own, because they move or have their turn. */
+    Map<String, Node> nodesWithout(Collection<Allocation> own) {
+        Set<String> ids = own.stream().map(Allocation::getId).collect(Collectors.toSet());
+        List<String> used = own.stream().map(Allocation::getNode).toList();
         stale.addAll(used);
-        count(own.negate());
+        count(allocation -> !ids.contains(allocation.getId()));
         stale.addAll(used);
         return nodes;
     }
@@ -226,7 +270,16 @@ final class Cache {
                 draining.add(name);
             } else if (node != null && FreeResources.isSchedulable(node)) {
                 Collection<Allocation> all = on(name).values();
-                nodes.put(name, new Node(node, all, all.stream().filter(counts).toList()));
+                nodes.put(
+                        name,
+                        new Node(
+                                node,
+                                all,
+                                all.stream()
+                                        .filter(counts)
+                                        .filter(one -> !isReplaced(one))
+                                        .toList(),
+                                readings));
             }
         }
         for (GangPlacement gang : assumed.values()) {
@@ -238,6 +291,15 @@ final class Cache {
             }
         }
         stale.clear();
+    }
+
+    /** A plan that is under way takes the place of what is held for its job's turn. */
+    private boolean isReplaced(Allocation allocation) {
+        String uid = allocation.getTask().getJobUid();
+        return allocation.getState() == AllocationState.ALLOCATION_STATE_HELD
+                && assumed.containsKey(uid)
+                && waiting.containsKey(uid)
+                && waiting.get(uid).heldBy().equals(allocation.getHold());
     }
 
     /** The allocations on draining nodes of each running job of the scheduler, which waits from now on. */

@@ -12,6 +12,7 @@ import io.surestate.client.ClusterClient;
 import io.surestate.client.SurestateException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +36,8 @@ final class Lease {
     private final String holder;
     private final CompletableFuture<String> tenant = new CompletableFuture<>();
     private boolean granted;
+    private volatile boolean wantsReservedNodes;
+    private volatile Set<String> reservedNodes = Set.of();
     private volatile long activeUntil;
 
     Lease(String name, ClusterClient client, LongSupplier millis) {
@@ -44,6 +47,20 @@ final class Lease {
         String process = ManagementFactory.getRuntimeMXBean().getName();
         this.holder = process.substring(0, Math.min(process.length(), 200)) + "/"
                 + UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    String holder() {
+        return holder;
+    }
+
+    /** Has the renewals from now on bring the {@link #reservedNodes}. */
+    void askForReservedNodes() {
+        wantsReservedNodes = true;
+    }
+
+    /** Returns the nodes that the queue keeps for jobs that do not fit yet, as of the last renewal. */
+    Set<String> reservedNodes() {
+        return reservedNodes;
     }
 
     boolean isActive() {
@@ -111,6 +128,7 @@ final class Lease {
                 .setScheduler(name)
                 .setHolder(holder)
                 .setActive(granted)
+                .setWithReservedNodes(wantsReservedNodes)
                 .build();
         RenewLeaseResponse lease;
         try {
@@ -129,6 +147,7 @@ final class Lease {
             return "is active, like every copy, because servers before 0.5.0 have no leases";
         }
         granted = lease.getGranted();
+        reservedNodes = Set.copyOf(lease.getReservedNodesList());
         activeUntil = granted ? millis.getAsLong() + lease.getLeaseMillis() : 0;
         if (granted) {
             return "is active";

@@ -26,6 +26,7 @@ import java.util.function.IntPredicate;
 public final class Node {
     private final io.surestate.api.v1.Node message;
     private final List<Allocation> allocations;
+    private final Readings readings;
     private final Map<Integer, Integer> cores = new TreeMap<>();
     private final Map<Integer, Integer> devices = new TreeMap<>();
     private long cpuMilli;
@@ -33,7 +34,12 @@ public final class Node {
     private long memoryBytes;
 
     /** Only the counted allocations take from it: a job that moves may use its own again. */
-    Node(io.surestate.api.v1.Node message, Collection<Allocation> allocations, Collection<Allocation> counted) {
+    Node(
+            io.surestate.api.v1.Node message,
+            Collection<Allocation> allocations,
+            Collection<Allocation> counted,
+            Readings readings) {
+        this.readings = readings;
         this.message = message;
         this.allocations = List.copyOf(allocations);
         FreeResources free = FreeResources.of(message, counted);
@@ -58,6 +64,15 @@ public final class Node {
     /** Those that the ledger has for it. */
     public List<Allocation> allocations() {
         return allocations;
+    }
+
+    /**
+     * Returns its latest reading.
+     *
+     * @throws IllegalStateException the scheduler has not asked for telemetry
+     */
+    public Reading telemetry() {
+        return readings.of(name());
     }
 
     /** What is free of all cores, in thousandths. */

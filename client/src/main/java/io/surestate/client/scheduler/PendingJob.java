@@ -2,12 +2,15 @@ package io.surestate.client.scheduler;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobGates;
+import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -16,15 +19,23 @@ public final class PendingJob {
     // What the library remembers, until the job has another version. Times are in the milliseconds of the scheduler's
     // loop.
     String reason;
-    long reportAt;
+    volatile long reportAt;
     long backoffMillis;
     long retryAt;
     long retryRevision;
+
+    /** Says whether the function has claimed its turn, once a round has had the job. */
+    Optional<Boolean> claims = Optional.empty();
+
+    /** Names the hold of the last turn for which it has had a round. */
+    String offeredHold = "";
+
     final Set<String> excluded = new HashSet<>();
 
     private final Clock clock;
     private Job message;
     private List<Task> tasks = List.of();
+    private List<Object> requirements = List.of();
 
     PendingJob(Job message, Clock clock) {
         this.clock = clock;
@@ -39,9 +50,15 @@ public final class PendingJob {
                 && newer.getStatus().getPhase() == message.getStatus().getPhase()
                 && (moving() || JobGates.isSchedulable(newer));
         if (same) {
+            requirements = List.of();
             message = newer;
         }
         return same;
+    }
+
+    /** Returns the id of the hold that keeps resources for it while it has its turn, and else an empty one. */
+    String heldBy() {
+        return message.getStatus().getTurn().getHold();
     }
 
     public Job message() {
@@ -62,6 +79,11 @@ public final class PendingJob {
 
     public int priority() {
         return message.getSpec().getPriority();
+    }
+
+    /** Returns the type that it states, or else the one that the cluster has detected. */
+    public JobType type() {
+        return JobTypes.effective(message.getSpec());
     }
 
     /** Whether it runs, and must leave a draining node. */
@@ -97,8 +119,11 @@ public final class PendingJob {
     public List<Task> tasks() {
         if (tasks.isEmpty()) {
             tasks = message.getSpec().getGroupsList().stream()
-                    .flatMap(group ->
-                            IntStream.range(0, GroupSize.target(group)).mapToObj(index -> new Task(this, group, index)))
+                    .flatMap(group -> {
+                        TaskGroup shape = shape(group);
+                        return IntStream.range(0, GroupSize.target(group))
+                                .mapToObj(index -> new Task(this, group, shape, index));
+                    })
                     .toList();
         }
         return tasks;
@@ -120,17 +145,20 @@ public final class PendingJob {
 
     /** Equal for jobs that the built-in placer treats alike. */
     List<Object> requirements() {
-        JobSpec spec = message.getSpec();
-        List<TaskGroup> groups = spec.getGroupsList().stream()
-                .map(group ->
-                        group.toBuilder().clearName().clearCommand().clearEnv().build())
-                .toList();
-        return List.of(
-                tenant(),
-                spec.getTimeLimitMillis(),
-                spec.getTypeValue(),
-                spec.getClassification().getTypeValue(),
-                spec.getTopology(),
-                groups);
+        if (requirements.isEmpty()) {
+            JobSpec spec = message.getSpec();
+            requirements = List.of(
+                    tenant(),
+                    spec.getTimeLimitMillis(),
+                    spec.getTypeValue(),
+                    spec.getClassification().getTypeValue(),
+                    spec.getTopology(),
+                    spec.getGroupsList().stream().map(PendingJob::shape).toList());
+        }
+        return requirements;
+    }
+
+    private static TaskGroup shape(TaskGroup group) {
+        return group.toBuilder().clearName().clearCommand().clearEnv().build();
     }
 }

@@ -42,8 +42,13 @@ public final class Round {
     private final Map<String, Node> byName;
     private final List<Node> nodes;
     private final long nowMillis;
-    private final Function<PlaceGangRequest, PlaceGangResponse> placer;
-    private final List<Allocation> leaving;
+    private final Offer offer;
+    private final PlacerSession placer;
+    private final Set<PendingJob> claimed = new HashSet<>();
+
+    /** Holds the jobs that were last given to the built-in placer, which claims their turn. */
+    private final Set<PendingJob> delegated = new HashSet<>();
+
     private final Map<PendingJob, Map<Slot, Placement>> placed = new LinkedHashMap<>();
     private final Map<PendingJob, String> reasons = new HashMap<>();
     private final Victims victims;
@@ -53,8 +58,14 @@ public final class Round {
     /** The placer's reasons by request, until resources are given back. */
     private final Map<Object, String> misfits = new HashMap<>();
 
+    /** Holds the nodes that may still fit a shape of tasks, until resources are given back. */
+    private final Map<Object, List<Node>> fitting = new HashMap<>();
+
     /** Why the placer is not asked again in this round. */
     private String failure = "";
+
+    /** Counts the placements and evictions that are not committed. */
+    private int uncommitted;
 
     private boolean over;
 
@@ -67,25 +78,25 @@ public final class Round {
         }
     }
 
-    /** With leaving allocations, the one job moves. */
-    Round(
-            Cache cache,
-            Collection<PendingJob> jobs,
-            long nowMillis,
-            Function<PlaceGangRequest, PlaceGangResponse> placer,
-            List<Allocation> leaving) {
+    Round(Cache cache, Offer offer, long nowMillis, Function<PlaceGangRequest, PlaceGangResponse> placer) {
         this.cache = cache;
-        this.jobs = jobs.stream()
+        this.offer = offer;
+        this.jobs = offer.jobs().stream()
                 .sorted(Comparator.comparingInt(PendingJob::priority).reversed().thenComparing(PendingJob::uid))
                 .toList();
         this.offered = new HashSet<>(jobs);
-        this.byName = leaving.isEmpty()
-                ? cache.nodes()
-                : cache.nodesWithout(this.jobs.get(0).uid());
+        this.byName = offer.nodes();
         this.nodes = List.copyOf(byName.values());
         this.nowMillis = nowMillis;
-        this.placer = placer;
-        this.leaving = leaving;
+        this.placer = new PlacerSession(
+                cache.session(),
+                placer,
+                this::assumed,
+                job -> Optional.ofNullable(placed.get(job))
+                        .map(placements -> gang(job, placements).build()));
+        this.uncommitted = cache.assumed().values().stream()
+                .mapToInt(gang -> Math.max(gang.getPlacementsCount(), gang.getEvictionsCount()))
+                .sum();
         this.victims = new Victims(cache, byName);
     }
 
@@ -97,6 +108,17 @@ public final class Round {
     /** Those that take tasks, by name. */
     public List<Node> nodes() {
         return nodes;
+    }
+
+    /** Returns the nodes that the task fits now. With many jobs, this is much faster than asking each node. */
+    public List<Node> nodesFor(Task task) {
+        List<Node> found = fitting.getOrDefault(task.shape(), nodes).stream()
+                .filter(node -> node.fits(task))
+                .toList();
+        if (task.job().excluded.isEmpty()) {
+            fitting.put(task.shape(), found);
+        }
+        return found;
     }
 
     /** Returns the whole cluster and the domains of its nodes, each before those inside it. */
@@ -133,7 +155,7 @@ public final class Round {
         return cache.running();
     }
 
-    /** Returns those of them that are this scheduler's. A round in which a job moves has none. */
+    /** Returns those of them that are this scheduler's. A round in which jobs move or have their turn has none. */
     public List<RunningJob> preemptible() {
         return List.copyOf(own());
     }
@@ -141,7 +163,7 @@ public final class Round {
     private Set<RunningJob> own() {
         if (own.isEmpty()) {
             own = Optional.of(runningJobs().stream()
-                    .filter(job -> leaving.isEmpty() && cache.isOwn(job.message()))
+                    .filter(job -> offer.isGeneral() && cache.isOwn(job.message()))
                     .collect(Collectors.toCollection(LinkedHashSet::new)));
         }
         return own.get();
@@ -155,14 +177,31 @@ public final class Round {
     /** Preempts the job, and tells its owner why. */
     public void preempt(RunningJob job, String reason) {
         requirePreemptible(job);
-        victims.add(job, reason);
-        misfits.clear();
+        if (victims.add(job, reason)) {
+            placer.evicted(Victims.gang(job, ""));
+            uncommitted += job.allocations().size();
+        }
+        forgetMisfits();
     }
 
     /** Takes back {@link #preempt}, unless this round has placed tasks on the job's resources. Returns whether it runs on. */
     public boolean reprieve(RunningJob job) {
         requirePreemptible(job);
-        return victims.remove(job);
+        if (victims.has(job) && victims.remove(job)) {
+            placer.reprieved(Victims.gang(job, ""));
+            uncommitted -= job.allocations().size();
+        }
+        return !victims.has(job);
+    }
+
+    /**
+     * Lets the job wait in the built-in queue, by its priority and its tenant's share, and returns whether its turn has come. In that
+     * round, what the queue has held for it is free. The claim ends with the first round that does not repeat it.
+     */
+    public boolean claimTurn(PendingJob job) {
+        requireOffered(job);
+        claimed.add(job);
+        return offer.kind() != Offer.Kind.WAITING;
     }
 
     /** Asks for a round in so many milliseconds. The earliest request counts, and the next round cancels it. */
@@ -202,6 +241,7 @@ public final class Round {
                     : node.name() + " (expected: a node of this round for which fits holds)";
             throw new IllegalArgumentException(which + ": does not fit " + problem);
         }
+        placer.changed(task.job());
         take(
                 task.job(),
                 Placement.newBuilder()
@@ -219,16 +259,19 @@ public final class Round {
         placed.computeIfPresent(task.job(), (job, placements) -> {
             Placement undone = placements.remove(new Slot(task.group().getName(), task.index()));
             if (undone != null) {
+                placer.changed(job);
                 add(undone, 1);
-                misfits.clear();
+                forgetMisfits();
             }
             return placements.isEmpty() ? null : placements;
         });
     }
 
-    /** Has the built-in placer place the whole job. If it cannot, the job is left pending with the placer's reason. */
+    /** Has the built-in placer place the whole job. If it cannot, the job is left pending with the placer's reason, and claims its turn. */
     public boolean placeBuiltin(PendingJob job) {
-        return placeBuiltinOn(job, List.of());
+        boolean fits = placeBuiltinOn(job, List.of());
+        delegated.add(job);
+        return fits;
     }
 
     /** Has the built-in placer place the whole job on some of these nodes. */
@@ -242,6 +285,9 @@ public final class Round {
 
     private boolean placeBuiltinOn(PendingJob job, List<String> names) {
         leavePending(job, "");
+        if (offer.kind() == Offer.Kind.TURN && placeAsHeld(job, names)) {
+            return true;
+        }
         Object request = List.of(job.requirements(), names);
         String reason = failure.isEmpty() ? misfits.getOrDefault(request, "") : failure;
         reason = reason.isEmpty() ? askPlacer(job, names) : reason;
@@ -252,15 +298,48 @@ public final class Round {
         return reason.isEmpty();
     }
 
+    /** Takes the placements that the queue has chosen, unless this round has given them to another job. */
+    private boolean placeAsHeld(PendingJob job, List<String> names) {
+        Collection<Allocation> held = cache.heldFor(job.uid());
+        Set<String> allowed = names.isEmpty() ? byName.keySet() : new HashSet<>(names);
+        for (Allocation allocation : held) {
+            Node node = byName.get(allocation.getNode());
+            if (node != null && allowed.contains(node.name())) {
+                placer.changed(job);
+                take(
+                        job,
+                        Placement.newBuilder()
+                                .setGroup(allocation.getTask().getGroup())
+                                .setIndex(allocation.getTask().getIndex())
+                                .setNode(node.name())
+                                .setNodeEpoch(node.message().getStatus().getEpoch())
+                                .setClaim(allocation.getClaim())
+                                .build());
+            }
+            if (node == null || !allowed.contains(node.name()) || node.lacks(allocation.getClaim())) {
+                leavePending(job, "");
+                return false;
+            }
+        }
+        return !held.isEmpty();
+    }
+
     /** Gives back what the job's tasks have got in this round, and tells its owner why it waits. */
     public void leavePending(PendingJob job, String reason) {
         requireOffered(job);
         Map<Slot, Placement> undone = placed.remove(job);
+        delegated.remove(job);
         if (undone != null) {
+            placer.changed(job);
             undone.values().forEach(placement -> add(placement, 1));
-            misfits.clear();
+            forgetMisfits();
         }
         reasons.put(job, reason);
+    }
+
+    private void forgetMisfits() {
+        misfits.clear();
+        fitting.clear();
     }
 
     private void requireOpen() {
@@ -290,6 +369,7 @@ public final class Round {
     }
 
     private void add(Placement placement, int sign) {
+        uncommitted -= sign;
         Node node = byName.get(placement.getNode());
         if (node != null) {
             node.add(placement.getClaim(), sign);
@@ -299,23 +379,13 @@ public final class Round {
 
     /** Returns why it does not fit. */
     private String askPlacer(PendingJob job, List<String> names) {
-        PlaceGangRequest.Builder request = PlaceGangRequest.newBuilder()
-                .setTenant(job.tenant())
-                .setJobUid(job.uid())
-                .addAllNodes(names)
-                .addAllAssumed(cache.assumed().values());
-        victims.evictions().forEach(eviction -> request.addAssumed(eviction.gang()));
-        placed.forEach((other, placements) -> request.addAssumed(gang(other, placements)));
-        int assumed = request.getAssumedList().stream()
-                .mapToInt(gang -> Math.max(gang.getPlacementsCount(), gang.getEvictionsCount()))
-                .sum();
-        if (assumed > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
+        if (uncommitted > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
             failure = "its scheduler first commits the jobs before it";
             return failure;
         }
         PlaceGangResponse response;
         try {
-            response = placer.apply(request.build());
+            response = placer.place(job, names);
         } catch (SurestateException failed) {
             failure = "the built-in placer did not answer: "
                     + (failed.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
@@ -330,6 +400,13 @@ public final class Round {
         return "";
     }
 
+    private List<GangPlacement> assumed() {
+        List<GangPlacement> all = new ArrayList<>(cache.assumed().values());
+        victims.evictions().forEach(eviction -> all.add(eviction.gang()));
+        placed.forEach((job, placements) -> all.add(gang(job, placements).build()));
+        return all;
+    }
+
     private static GangPlacement.Builder gang(PendingJob job, Map<Slot, Placement> placements) {
         return GangPlacement.newBuilder()
                 .setJobUid(job.uid())
@@ -341,7 +418,7 @@ public final class Round {
     /** Calls the function. Returns the evictions and the complete gangs, and assumes them. */
     List<Decision> run(Consumer<Round> function) {
         cache.clock().nowMillis = nowMillis;
-        if (leaving.isEmpty()) {
+        if (offer.isGeneral()) {
             cache.clock().wakeMillis = 0;
         }
         try {
@@ -360,6 +437,7 @@ public final class Round {
         });
         decisions.forEach(decision -> cache.assume(decision.job().uid(), decision.gang()));
         for (PendingJob job : jobs) {
+            job.claims = Optional.of(!job.moving() && (claimed.contains(job) || delegated.contains(job)));
             // A conflict stays the reason while it keeps the job off some nodes.
             if (!cache.assumed().containsKey(job.uid()) && job.excluded.isEmpty()) {
                 job.reason = reason(job);
@@ -377,8 +455,8 @@ public final class Round {
     }
 
     private GangPlacement withMove(GangPlacement.Builder gang) {
-        for (Allocation allocation : leaving) {
-            gang.setMove("node " + leaving.get(0).getNode() + " is draining")
+        for (Allocation allocation : offer.leaving()) {
+            gang.setMove("node " + offer.leaving().get(0).getNode() + " is draining")
                     .addEvictions(Victims.eviction(allocation));
         }
         return gang.build();

@@ -1,10 +1,12 @@
 package io.surestate.client.scheduler;
 
+import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobType;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,6 +37,11 @@ public final class RunningJob {
 
     public String tenant() {
         return message.getTenant();
+    }
+
+    /** Returns the type that it states, or else the one that the cluster has detected. */
+    public JobType type() {
+        return JobTypes.effective(message.getSpec());
     }
 
     public int priority() {

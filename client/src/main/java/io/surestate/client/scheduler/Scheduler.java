@@ -1,14 +1,14 @@
 package io.surestate.client.scheduler;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.NodeReading;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
 import io.surestate.api.v1.SchedulersGrpc;
-import io.surestate.api.v1.SetPendingReasonRequest;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.ResumingWatch;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
@@ -43,9 +44,7 @@ public final class Scheduler {
     private static final long PERMANENT_MILLIS = 300_000;
     private static final long EXCLUDED_MILLIS = 10_000;
     private static final Duration PLACER_MAX = Duration.ofSeconds(10);
-    private static final Duration REASON_INTERVAL = Duration.ofSeconds(5);
-    private static final long REASON_COST_MILLIS = 10;
-    private static final int REASON_CHARS_MAX = 500;
+    private static final int TURN_TASKS_MAX = 1_000;
     private static final int STALLED_REPORTS_MAX = 1_000;
     private static final int CALLS_MAX = 16;
     private static final int INBOX_MAX = 1_024;
@@ -60,17 +59,19 @@ public final class Scheduler {
     private final Health health = new Health();
     private final Clock clock = new Clock();
 
-    /** Two of its threads watch and keep the lease. */
-    private final ExecutorService threads = Executors.newFixedThreadPool(CALLS_MAX + 2, work -> {
-        Thread thread = new Thread(work, "surestate-scheduler");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Readings readings = new Readings();
+    private final Reasons reasons;
+    private final Claims claims;
+
+    /** Three of its threads follow the state and the telemetry, and keep the lease. */
+    private final ExecutorService threads = pool(CALLS_MAX + 3);
+
+    private final ExecutorService reasonThreads = pool(CALLS_MAX);
 
     private Cache cache;
     private long roundAt;
     private long pausedUntil;
-    private long reportsAt;
+    private boolean awaitsReadings;
 
     private interface Work {
         void run() throws InterruptedException, ExecutionException;
@@ -83,7 +84,23 @@ public final class Scheduler {
         this.client = client;
         this.lease = new Lease(name, client, this::millis);
         this.plans = new Plans(name, client);
-        this.cache = new Cache(name, "", clock);
+        this.cache = new Cache(name, "", clock, readings);
+        this.reasons = new Reasons(client, reasonThreads, this::millis);
+        this.claims = new Claims(name, lease.holder(), client, threads, this::millis);
+    }
+
+    /** Asks for {@link Node#telemetry}, and for a round after new readings. Call it before {@link #run()}. Returns this scheduler. */
+    public Scheduler withTelemetry() {
+        readings.want();
+        return this;
+    }
+
+    private static ExecutorService pool(int size) {
+        return Executors.newFixedThreadPool(size, work -> {
+            Thread thread = new Thread(work, "surestate-scheduler");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     /**
@@ -91,14 +108,24 @@ public final class Scheduler {
      * that SSCTL_SERVER names, with SSCTL_CA, SSCTL_TOKEN, SSCTL_TOKEN_FILE, SSCTL_CERT and SSCTL_KEY, until the thread is interrupted.
      */
     public static void run(String name, Consumer<Round> function) {
+        run(name, function, false);
+    }
+
+    /** Works like {@link #run(String, Consumer)}, {@link #withTelemetry}. */
+    public static void runWithTelemetry(String name, Consumer<Round> function) {
+        run(name, function, true);
+    }
+
+    private static void run(String name, Consumer<Round> function, boolean telemetry) {
         Variables variables = new Variables(System.getenv());
         if (variables.simulator().isPresent()) {
-            Simulation.run(variables.simulator().get(), valid(name), function);
+            Simulation.run(variables.simulator().get(), valid(name), function, telemetry);
             return;
         }
         try (ClusterClient client =
                 new ClusterClient(variables.servers(), new SecureRandom(), variables.credentials())) {
-            new Scheduler(name, function, client).run();
+            Scheduler scheduler = new Scheduler(name, function, client);
+            (telemetry ? scheduler.withTelemetry() : scheduler).run();
         }
     }
 
@@ -110,6 +137,10 @@ public final class Scheduler {
     public void run() {
         start(() -> lease.keep(() -> inbox.offer(this::wake), this::isHealthy));
         start(this::watch);
+        if (readings.areWanted()) {
+            awaitsReadings = true;
+            start(() -> TelemetryWatch.follow(client, this::receive));
+        }
         try {
             while (true) {
                 Runnable first = inbox.poll(Math.max(roundAt, pausedUntil) - millis(), TimeUnit.MILLISECONDS);
@@ -121,9 +152,10 @@ public final class Scheduler {
                 long now = millis();
                 if (now >= Math.max(roundAt, pausedUntil)) {
                     roundAt = now + ROUND_MILLIS;
-                    if (cache.revision() > 0 && lease.isActive()) {
+                    if (cache.revision() > 0 && lease.isActive() && !awaitsReadings) {
                         client.clusterTime().nowMillis().ifPresent(clusterMillis -> decide(now, clusterMillis));
-                        reportReasons(now);
+                        claims.sendChanges(cache);
+                        reasons.sendChanges(cache);
                     }
                 }
             }
@@ -131,6 +163,7 @@ public final class Scheduler {
             Thread.currentThread().interrupt();
         } finally {
             threads.shutdownNow();
+            reasonThreads.shutdownNow();
         }
     }
 
@@ -170,11 +203,20 @@ public final class Scheduler {
         roundAt = 0;
     }
 
+    private void receive(List<NodeReading> latest) throws InterruptedException {
+        long at = millis();
+        inbox.put(() -> {
+            readings.add(latest, at);
+            awaitsReadings = false;
+            wake();
+        });
+    }
+
     /** Runs on the lease's thread, which also tells the owners of the jobs if the function hangs. */
     private boolean isHealthy() {
         String reason =
                 "its scheduler has not decided within " + TimeUnit.MILLISECONDS.toSeconds(Health.HANG_MILLIS) + " s";
-        health.stalledJobs(millis()).stream().limit(STALLED_REPORTS_MAX).forEach(job -> report(job, reason));
+        health.stalledJobs(millis()).stream().limit(STALLED_REPORTS_MAX).forEach(job -> reasons.send(job, reason));
         return health.isHealthy(millis());
     }
 
@@ -184,7 +226,7 @@ public final class Scheduler {
         request.getFilterBuilder().setJobs(true).setNodes(true).setAllocations(true);
         Duration patience = Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS);
         try (ResumingWatch watch = new ResumingWatch(client, request.build(), patience)) {
-            Cache listing = new Cache(name, tenant, clock);
+            Cache listing = new Cache(name, tenant, clock, readings);
             long offset = 0;
             while (!Thread.currentThread().isInterrupted()) {
                 WatchBatch batch = next(watch).orElse(null);
@@ -204,7 +246,9 @@ public final class Scheduler {
                     });
                     continue;
                 }
-                Cache listed = batch.kind() == WatchBatch.Kind.LIST_BEGINS ? new Cache(name, tenant, clock) : listing;
+                Cache listed = batch.kind() == WatchBatch.Kind.LIST_BEGINS
+                        ? new Cache(name, tenant, clock, readings)
+                        : listing;
                 listing = listed;
                 listed.apply(batch.events(), batch.revision());
                 if (batch.kind() == WatchBatch.Kind.LIST_ENDS) {
@@ -233,25 +277,45 @@ public final class Scheduler {
     }
 
     private void decide(long now, long clusterMillis) {
+        boolean hasReadings = readings.advance(now);
         Map<String, List<Allocation>> leaving = cache.leaving();
         List<PendingJob> pending = new ArrayList<>();
+        Map<String, List<PendingJob>> turns = new TreeMap<>();
         for (PendingJob job : cache.waiting()) {
-            if (!isReady(job, now, clusterMillis)) {
-                continue;
-            }
             List<Allocation> allocations = leaving.get(job.uid());
-            if (allocations != null) {
-                round(List.of(job), clusterMillis, allocations);
-            } else if (!job.moving()) {
-                pending.add(job);
+            if (!job.heldBy().isEmpty()) {
+                if (!job.heldBy().equals(job.offeredHold) && !cache.assumed().containsKey(job.uid())) {
+                    turns.computeIfAbsent(job.tenant(), first -> new ArrayList<>())
+                            .add(job);
+                }
+            } else if (isReady(job, now, clusterMillis)) {
+                if (allocations != null) {
+                    round(Offer.move(cache, job, allocations), clusterMillis);
+                } else if (!job.moving()) {
+                    pending.add(job);
+                }
             }
         }
-        if (!pending.isEmpty() || clock.isDue(clusterMillis)) {
-            round(pending, clusterMillis, List.of());
+        // The jobs of a round may exchange what is held for them, so they need one plan, which is of one tenant.
+        turns.values()
+                .forEach(jobs -> round(Offer.turn(cache, withinOnePlan(jobs), lease.reservedNodes()), clusterMillis));
+        if (!pending.isEmpty() || hasReadings || clock.isDue(clusterMillis)) {
+            round(Offer.waiting(cache, pending, claims.areSupported()), clusterMillis);
         }
         if (clock.wakeMillis > 0) {
             roundAt = Math.min(roundAt, now + clock.wakeMillis - clusterMillis);
         }
+    }
+
+    private static List<PendingJob> withinOnePlan(List<PendingJob> jobs) {
+        int count = 0;
+        for (int tasks = 0; count < jobs.size(); count++) {
+            tasks += GroupSize.places(jobs.get(count).message().getSpec());
+            if (count > 0 && tasks > TURN_TASKS_MAX) {
+                break;
+            }
+        }
+        return jobs.subList(0, count);
     }
 
     private boolean isReady(PendingJob job, long now, long clusterMillis) {
@@ -265,11 +329,12 @@ public final class Scheduler {
         return wait <= 0 && !cache.assumed().containsKey(job.uid()) && cache.revision() >= job.retryRevision;
     }
 
-    private void round(List<PendingJob> jobs, long clusterMillis, List<Allocation> leaving) {
+    private void round(Offer offer, long clusterMillis) {
+        List<PendingJob> jobs = List.copyOf(offer.jobs());
         List<Round.Decision> decisions;
         health.begin(jobs, millis());
         try {
-            decisions = new Round(cache, jobs, clusterMillis, this::placeGang, leaving).run(function);
+            decisions = new Round(cache, offer, clusterMillis, this::placeGang).run(function);
         } catch (RuntimeException failed) {
             LOG.error("the function has failed; its placements of this round are dropped", failed);
             health.end(true, millis());
@@ -288,8 +353,21 @@ public final class Scheduler {
             decisions.forEach(decision -> cache.unassume(decision.job().uid()));
             return;
         }
+        if (jobs.stream().anyMatch(job -> job.claims.orElse(false))) {
+            lease.askForReservedNodes();
+        }
+        if (offer.kind() != Offer.Kind.TURN) {
+            commit(Plans.sequences(decisions));
+            return;
+        }
+        jobs.forEach(job -> job.offeredHold = job.heldBy());
+        jobs.stream().filter(job -> !cache.assumed().containsKey(job.uid())).forEach(claims::pass);
+        commit(decisions.isEmpty() ? List.of() : List.of(List.of(decisions)));
+    }
+
+    private void commit(List<List<List<Round.Decision>>> sequences) {
         long revision = cache.revision();
-        for (List<List<Round.Decision>> sequence : Plans.sequences(decisions)) {
+        for (List<List<Round.Decision>> sequence : sequences) {
             start(() -> {
                 for (List<Round.Decision> plan : sequence) {
                     for (Plans.Refusal refusal : plans.commit(plan, revision)) {
@@ -321,41 +399,9 @@ public final class Scheduler {
         job.backoffMillis = Math.min(BACKOFF_MILLIS_MAX, Math.max(BACKOFF_MILLIS_MIN, 2 * job.backoffMillis));
         job.retryAt = millis() + (refusal.permanent() ? PERMANENT_MILLIS : job.backoffMillis);
         job.retryRevision = refusal.sinceRevision();
+        if (refusal.permanent()) {
+            job.claims = Optional.of(false);
+        }
         wake();
-    }
-
-    /** Each reason is a log entry, so only changes are sent, and at a limited rate. */
-    private void reportReasons(long now) {
-        reportsAt = Math.max(reportsAt, now - ROUND_MILLIS);
-        for (PendingJob job : cache.waiting()) {
-            if (reportsAt >= now) {
-                return;
-            }
-            if (job.moving() || cache.assumed().containsKey(job.uid()) || now < job.reportAt) {
-                continue;
-            }
-            String reason = Plans.printable(job.reason, REASON_CHARS_MAX);
-            if (!reason.equals(job.message().getStatus().getSchedulerReason())) {
-                job.reportAt = now + REASON_INTERVAL.toMillis();
-                reportsAt += REASON_COST_MILLIS;
-                report(job, reason);
-            }
-        }
-    }
-
-    private void report(PendingJob job, String reason) {
-        SetPendingReasonRequest.Builder request =
-                SetPendingReasonRequest.newBuilder().setJob(job.uid()).setReason(reason);
-        request.getHeaderBuilder().setTenant(job.tenant());
-        start(() -> report(request.build()));
-    }
-
-    private void report(SetPendingReasonRequest request) {
-        try {
-            var unused = client.call(JobsGrpc.getSetPendingReasonMethod(), request, REASON_INTERVAL);
-        } catch (SurestateException failed) {
-            // The job is no longer pending, or the reason is sent again.
-            LOG.debug("a pending reason was not set: {}", failed.getMessage());
-        }
     }
 }

@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,22 +21,28 @@ final class Simulation {
     private Simulation() {}
 
     /** Returns when the run is over. */
-    static void run(Path socket, String name, Consumer<Round> function) {
+    static void run(Path socket, String name, Consumer<Round> function, boolean telemetry) {
+        Readings readings = new Readings();
+        if (telemetry) {
+            readings.want();
+        }
         try (FramedChannel simulator = new FramedChannel(SocketChannel.open(UnixDomainSocketAddress.of(socket)))) {
-            Cache cache = new Cache(name, "", new Clock());
-            Optional<SimulatorMessage> current =
-                    exchange(simulator, SchedulerMessage.newBuilder().setName(name));
+            Cache cache = new Cache(name, "", new Clock(), readings);
+            Optional<SimulatorMessage> current = exchange(
+                    simulator, SchedulerMessage.newBuilder().setName(name).setTelemetry(telemetry));
             while (current.isPresent()) {
                 WatchResponse changes = current.get().getRound();
                 cache.apply(changes.getEventsList(), changes.getRevision());
                 Plan.Builder plan = Plan.newBuilder().setScheduler(name);
-                if (!cache.waiting().isEmpty() || cache.clock().isDue(changes.getTimeMillis())) {
+                readings.add(current.get().getReadingsList(), changes.getTimeMillis());
+                if (readings.advance(changes.getTimeMillis())
+                        || !cache.waiting().isEmpty()
+                        || cache.clock().isDue(changes.getTimeMillis())) {
                     new Round(
                                     cache,
-                                    cache.waiting(),
+                                    Offer.waiting(cache, cache.waiting(), false),
                                     changes.getTimeMillis(),
-                                    request -> placeGang(simulator, request),
-                                    List.of())
+                                    request -> placeGang(simulator, request))
                             .run(function)
                             .forEach(decision -> plan.addGangs(decision.gang()));
                 }

@@ -18,7 +18,10 @@ public final class Task {
     private final int index;
     private final long deviceMilli;
 
-    Task(PendingJob job, TaskGroup group, int index) {
+    private final TaskGroup shape;
+
+    Task(PendingJob job, TaskGroup group, TaskGroup shape, int index) {
+        this.shape = shape;
         this.job = job;
         this.group = group;
         this.index = index;
@@ -52,6 +55,11 @@ public final class Task {
         return Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : "")
                 .filter(level -> !level.isEmpty())
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns its group without what does not affect placement. */
+    TaskGroup shape() {
+        return shape;
     }
 
     public PendingJob job() {

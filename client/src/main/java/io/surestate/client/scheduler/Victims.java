@@ -24,10 +24,17 @@ final class Victims {
         this.nodes = nodes;
     }
 
-    void add(RunningJob job, String reason) {
-        if (reasons.put(job, Plans.printable(reason, REASON_CHARS_MAX)) == null) {
+    /** Returns whether it was no victim before. */
+    boolean add(RunningJob job, String reason) {
+        boolean added = reasons.put(job, Plans.printable(reason, REASON_CHARS_MAX)) == null;
+        if (added) {
             free(job, 1);
         }
+        return added;
+    }
+
+    boolean has(RunningJob job) {
+        return reasons.containsKey(job);
     }
 
     /** Returns false, and keeps the victim, if tasks have been placed on its resources. */
@@ -68,14 +75,16 @@ final class Victims {
     /** Returns a gang without placements for each of them. */
     List<Round.Decision> evictions() {
         List<Round.Decision> decisions = new ArrayList<>();
-        reasons.forEach((job, reason) -> {
-            GangPlacement.Builder gang = GangPlacement.newBuilder();
-            job.allocations()
-                    .forEach(
-                            allocation -> gang.addEvictions(eviction(allocation).setReason(reason)));
-            decisions.add(new Round.Decision(new PendingJob(job.message(), cache.clock()), job.tenant(), gang.build()));
-        });
+        reasons.forEach((job, reason) -> decisions.add(
+                new Round.Decision(new PendingJob(job.message(), cache.clock()), job.tenant(), gang(job, reason))));
         return decisions;
+    }
+
+    static GangPlacement gang(RunningJob job, String reason) {
+        GangPlacement.Builder gang = GangPlacement.newBuilder();
+        job.allocations()
+                .forEach(allocation -> gang.addEvictions(eviction(allocation).setReason(reason)));
+        return gang.build();
     }
 
     static Eviction.Builder eviction(Allocation allocation) {

@@ -10,8 +10,10 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.NodeReading;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
@@ -20,7 +22,9 @@ import io.surestate.api.v1.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +36,7 @@ class RoundTest {
             .setCount(1)
             .build();
 
-    private final Cache cache = new Cache("mine", "", new Clock());
+    private final Cache cache = new Cache("mine", "", new Clock(), new Readings());
     private final List<PlaceGangRequest> asked = new ArrayList<>();
 
     @BeforeEach
@@ -74,7 +78,7 @@ class RoundTest {
     }
 
     private List<Round.Decision> decide(Consumer<Round> function) {
-        return new Round(cache, cache.waiting(), 0, this::full, List.of()).run(function);
+        return new Round(cache, Offer.waiting(cache, cache.waiting(), true), 0, this::full).run(function);
     }
 
     private List<Round.Decision> place(PendingJob job, int index) {
@@ -83,6 +87,108 @@ class RoundTest {
 
     private long free() {
         return cache.nodes().values().stream().mapToLong(Node::deviceMilli).sum();
+    }
+
+    @Test
+    void furtherCallsOfThePlacerSendOnlyWhatHasChanged() {
+        List<PendingJob> jobs = Stream.of("a", "b", "c", "d", "e")
+                .map(uid -> job(uid, 1, 0, GPU))
+                .toList();
+        Function<PlaceGangRequest, PlaceGangResponse> placer = request -> {
+            asked.add(request);
+            PlaceGangResponse.Builder response = PlaceGangResponse.newBuilder().setNextStep(request.getStep() + 1);
+            response.getGangBuilder().addPlacementsBuilder().setGroup("g").setNode("n");
+            return response.setSessionLost(request.getStep() == 3).build();
+        };
+
+        new Round(cache, Offer.waiting(cache, jobs, true), 0, placer).run(round -> {
+            round.placeBuiltin(jobs.get(0));
+            round.placeBuiltin(jobs.get(1));
+            round.leavePending(jobs.get(0), "");
+            round.place(jobs.get(2).tasks().get(0), round.nodes().get(0));
+            round.placeBuiltin(jobs.get(3));
+            round.placeBuiltin(jobs.get(4));
+        });
+
+        assertThat(asked)
+                .map(request -> request.getStep() + " "
+                        + request.getAssumedList().stream()
+                                .map(GangPlacement::getJobUid)
+                                .toList() + request.getWithdrawnList())
+                .containsExactly("0 [][]", "1 [][]", "2 [c][a]", "3 [][]", "0 [b, c, d][]");
+    }
+
+    @Test
+    void onlyAClaimOrThePlacerOnAllNodesAsksForATurn() {
+        List<PendingJob> jobs = Stream.of("claims", "delegated", "left", "narrowed", "silent")
+                .map(uid -> job(uid, 1, 0, GPU))
+                .toList();
+
+        decide(round -> {
+            assertThat(round.claimTurn(jobs.get(0))).isFalse();
+            round.leavePending(jobs.get(0), "it waits");
+            round.placeBuiltin(jobs.get(1));
+            round.placeBuiltin(jobs.get(2));
+            round.leavePending(jobs.get(2), "not now");
+            round.placeBuiltin(jobs.get(3), round.nodes());
+        });
+
+        assertThat(jobs).map(job -> job.claims.orElseThrow()).containsExactly(true, true, false, false, false);
+    }
+
+    @Test
+    void aTurnFreesWhatIsHeldAndHidesOtherReservedNodes() {
+        addNode("reserved", node -> {});
+        PendingJob job = job("a", 1, 0, GPU);
+        WatchEvent.Builder turn = WatchEvent.newBuilder().setJob(job.message());
+        turn.getJobBuilder().getStatusBuilder().getTurnBuilder().setHold("h");
+        WatchEvent.Builder held = WatchEvent.newBuilder();
+        held.getAllocationBuilder().setNode("n").setHold("h").setState(AllocationState.ALLOCATION_STATE_HELD);
+        held.getAllocationBuilder().getTaskBuilder().setJobUid("a").setGroup("g");
+        held.getAllocationBuilder()
+                .getClaimBuilder()
+                .addDevicesBuilder()
+                .setOrdinal(2)
+                .setMilli(1_000);
+        cache.apply(List.of(turn.build(), held.build()), 3);
+        assertThat(free()).isEqualTo(7_000);
+
+        List<Round.Decision> decisions = new Round(
+                        cache, Offer.turn(cache, List.of(job), Set.of("n", "reserved")), 0, this::full)
+                .run(round -> {
+                    assertThat(round.nodes()).map(Node::deviceMilli).containsExactly(4_000L);
+                    assertThat(round.claimTurn(job) && round.placeBuiltin(job)).isTrue();
+                });
+
+        assertThat(decisions.get(0).gang().getPlacements(0).getClaim())
+                .isEqualTo(held.getAllocation().getClaim());
+        assertThat(asked).isEmpty();
+        assertThat(free()).isEqualTo(7_000);
+    }
+
+    @Test
+    void theNodesForATaskFollowTheRound() {
+        PendingJob all = job("a", 1, 0, GPU.toBuilder().setCount(4).build());
+        Task task = all.tasks().get(0);
+        decide(round -> {
+            round.place(task, round.nodesFor(task).get(0));
+            assertThat(round.nodesFor(task)).isEmpty();
+            round.unplace(task);
+            assertThat(round.nodesFor(task)).hasSize(1);
+        });
+    }
+
+    @Test
+    void aReadingAgesAndMustBeAskedFor() {
+        Readings readings = new Readings();
+        assertThatThrownBy(() -> readings.of("n")).hasMessageContaining("not asked for");
+        readings.want();
+        readings.add(
+                List.of(NodeReading.newBuilder().setNode("n").setAgeMillis(5).build()), 100);
+
+        assertThat(List.of(readings.advance(150), readings.advance(200))).containsExactly(true, false);
+        assertThat(readings.of("n").ageMillis()).isEqualTo(105);
+        assertThat(readings.of("silent").ageMillis()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -163,6 +269,7 @@ class RoundTest {
                 .map(request -> new Task(
                         plain.job(),
                         plain.group().toBuilder().setResources(request).build(),
+                        plain.shape(),
                         0))
                 .toList();
         for (String condition : List.of(AttachConditions.ATTACH, AttachConditions.DETACH)) {

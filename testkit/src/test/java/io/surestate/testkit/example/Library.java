@@ -36,6 +36,13 @@ enum Library {
         return this == JAVA ? java(RackScheduler.class.getName()) : python("conf/examples/scheduler/rack_pack.py");
     }
 
+    /** Returns the example of this name that places by telemetry. */
+    List<String> byTelemetry(String name) throws IOException, InterruptedException {
+        return this == JAVA
+                ? java(TelemetrySchedulers.class.getName(), name)
+                : python("conf/examples/scheduler/" + name + ".py");
+    }
+
     /** Returns a scheduler that preempts jobs once they have had so many GPU hours. */
     List<String> tiresias(String hours) throws IOException, InterruptedException {
         return this == JAVA

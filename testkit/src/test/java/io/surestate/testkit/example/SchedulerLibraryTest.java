@@ -4,157 +4,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.Tokens;
-import io.surestate.api.v1.GetJobResponse;
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
-import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListHistoryRequest;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetQueueSettingsRequest;
-import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.Task;
-import io.surestate.api.v1.TaskState;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
-import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.server.ServerAssembly;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.RestoreAssembly;
 import io.surestate.server.replication.disk.Directories;
-import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.JvmCluster;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.testkit.upgrade.Release;
 import io.surestate.tls.TlsFiles;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Both scheduler libraries, mostly with the manual's example, on real servers. */
 @Tag("scheduling")
-class SchedulerLibraryTest {
-    private static final Duration SOON = SchedulerCopy.SOON;
-    private static final String FOREVER = "env: {FAKE_RUN_MILLIS: '3600000'}";
-    private static final String BRIEFLY = "env: {FAKE_RUN_MILLIS: '50'}";
-    private static final String WHOLE_NODE = "resources: {cpu: 1500m, memory: 1Gi, devices: [{kind: GPU, count: 8}]}";
-
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
-    private final List<SchedulerCopy> copies = new ArrayList<>();
-    private final Map<String, String> variables = new HashMap<>();
-    private String scheduler = "best-fit";
-
-    @TempDir
-    private Path directory;
-
-    private ClusterLayout layout;
-    private Api api;
-
-    @AfterEach
-    void stop() throws Exception {
-        copies.forEach(copy -> System.out.println(copy.log()));
-        for (AutoCloseable one : started) {
-            one.close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closing(T one) {
-        started.push(one);
-        return one;
-    }
-
-    private void use(ClusterLayout used) {
-        layout = used;
-        api = closing(Api.of(layout));
-        variables.put("SSCTL_SERVER", SchedulerCopy.servers(layout));
-    }
-
-    private JvmCluster startServers(int count) {
-        use(ClusterLayout.of(directory, count).withDefaultTiming());
-        return closing(JvmCluster.start(layout));
-    }
-
-    private List<String> startNodes(int count) {
-        closing(ProcessCluster.of(layout)).startFakeNodes("fakes", count + "x8");
-        await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == count);
-        return api.nodes().getNodesList().stream().map(node -> node.getName()).toList();
-    }
-
-    private SchedulerCopy start(List<String> command, Map<String, String> own) throws IOException {
-        SchedulerCopy copy = closing(SchedulerCopy.start(command, layout, own));
-        copies.add(copy);
-        return copy;
-    }
-
-    private String ssctl(String line) {
-        return new InProcessSsctl(directory, variables).succeed(line);
-    }
-
-    /** The fields of the job and of its one group are in YAML's flow style. Returns the uid. */
-    private String submit(String name, String jobFields, String groupFields) {
-        Job job = new ManifestReader()
-                .readJob(
-                        name,
-                        "{name: %s, scheduler: %s, groups: [{name: main, command: ['true'], %s}], %s}"
-                                .formatted(name, scheduler, groupFields, jobFields));
-        SubmitJobRequest.Builder request = SubmitJobRequest.newBuilder().setJob(job);
-        request.getHeaderBuilder().setTenant(job.getTenant());
-        return api.client()
-                .call(JobsGrpc.getSubmitJobMethod(), request.build(), SOON)
-                .getJob()
-                .getUid();
-    }
-
-    private GetJobResponse job(String uid) {
-        return api.job(uid);
-    }
-
-    private void awaitPhase(String uid, JobPhase phase) {
-        await().atMost(SOON)
-                .untilAsserted(() ->
-                        assertThat(job(uid).getJob().getStatus().getPhase()).isEqualTo(phase));
-    }
-
-    private void awaitSuccess(String uid) {
-        awaitPhase(uid, JobPhase.JOB_PHASE_SUCCEEDED);
-    }
-
-    private void awaitReason(String uid, String part) {
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(job(uid).getJob().getStatus().getSchedulerReason())
-                        .contains(part));
-    }
-
-    private List<String> nodesOf(String uid) {
-        return job(uid).getTasksList().stream()
-                .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
-                .map(Task::getNode)
-                .toList();
-    }
-
+class SchedulerLibraryTest extends SchedulerFixture {
     @ParameterizedTest
     @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
     void packsByRack(Library library) throws Exception {

@@ -136,6 +136,41 @@ class SchedulerTraceTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    @Tag("scheduling")
+    void theExamplesWithTelemetryRunOnATrace(Library library) throws Exception {
+        Path jobs = Files.writeString(directory.resolve("one.csv"), "num_gpu,submit_time,duration\n8,0,1000000\n");
+        // The only node is hot from 100 s. That reading is too old at 160 s, but only the next one causes a round.
+        Path readings = Files.writeString(
+                directory.resolve("readings.csv"),
+                "Time;Node;Temperature;free_gbps\r\n400;node-00000;60;\r\n\r\n100;node-00000;90;200\r\n");
+        String options = "--procs 8 --restart-time 30s --workload philly:" + jobs + " --telemetry " + readings;
+
+        JsonNode cooled =
+                rows(options, library.byTelemetry("cooling"), "cooling").get(1);
+        assertThat(cooled.get("preemptions").asInt()).isOne();
+        assertThat(cooled.get("makespanSeconds").asInt()).isEqualTo(1_000 + 300 + 30);
+        assertThat(rows(options, library.byTelemetry("bandwidth"), "bandwidth")
+                        .get(1)
+                        .get("makespanSeconds")
+                        .asInt())
+                .isEqualTo(1_000);
+
+        Files.writeString(readings, "time,node,load\n0,gpu-7,1\n");
+        assertThat(simulate(options, library.byTelemetry("cooling")).err()).contains("gpu-7", "such as node-00000");
+        Files.writeString(readings, "time,node,power\n0,node-00000,700\n");
+        assertThat(simulate(options, library.byTelemetry("cooling")).err()).contains("readings.csv:2: power", "0-200");
+    }
+
+    @Test
+    void theExamplesWithTelemetryHaveAtMostTwentyFiveLines() throws IOException {
+        for (String name : List.of("bandwidth", "cooling")) {
+            assertThat(Files.readAllLines(Repository.file("conf/examples/scheduler/" + name + ".py")))
+                    .hasSizeLessThanOrEqualTo(25);
+        }
+    }
+
     @Test
     void theRackSchedulerHasAtMostFiftyLines() throws IOException {
         assertThat(Files.readAllLines(Repository.file("conf/examples/scheduler/rack_pack.py")))
