@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import host
+from external import ExternalMeasurement, TurnsMeasurement
 from measurement import Measurement
 from options import parse
 from slurm_site import SlurmSite
@@ -24,7 +25,8 @@ def main() -> int:
         os.chdir(home)
         workload = Workload(options.racks, options.waiting, options.tenants, options.seed)
         site = build(workload)
-        measurement = Measurement(site, workload, options.seed)
+        kind = ExternalMeasurement if options.external else TurnsMeasurement if options.turns else Measurement
+        measurement = kind(site, workload, options.seed)
         columns[site.name] = measurement.rows
         try:
             measurement.play(options.seconds)

@@ -38,8 +38,8 @@ class Measurement:
         # This holds the jobs that were not cancelled, by their ids.
         self._jobs: dict[str, Shape] = {}
 
-    def play(self, duration: int) -> None:
-        steps = {
+    def _steps(self, duration: int) -> dict:
+        return {
             "starting": self._site.start,
             "submitting": self._fill,
             "settling": self._settle,
@@ -47,8 +47,10 @@ class Measurement:
             "reading": self._read,
             "killing the leader": self._restart,
         }
+
+    def play(self, duration: int) -> None:
         try:
-            for name, step in steps.items():
+            for name, step in self._steps(duration).items():
                 host.say(f"{self._site.name}: {name}")
                 step()
         finally:
@@ -124,14 +126,14 @@ class Measurement:
             "Jobs started, and preempted": f"{starts}, {preemptions}",
         }
 
-    def _probe(self, urgent: bool, over: threading.Event) -> list[float]:
+    def _probe(self, urgent: bool, over: threading.Event, **keys) -> list[float]:
         """Times the starts of a job of one core, which fits on every node, about once a second."""
         tenant, waits, chance = self._workload.tenants[0], [], random.Random(urgent)
         while not waits or not over.is_set():
             # Pauses vary, so that probes meet every moment of the other load.
             time.sleep(chance.uniform(0.5, 1.5))
             began = time.monotonic()
-            job = self._site.submit_probe(tenant, urgent)
+            job = self._site.submit_probe(tenant, urgent, **keys)
             waits.append((self._site.await_start(job, PROBE_SECONDS_MAX) or math.inf) - began)
             self._site.cancel(job, tenant)
         return waits

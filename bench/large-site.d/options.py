@@ -46,7 +46,10 @@ def parse() -> argparse.Namespace:
         help="measure this distribution (default: a build of the checkout)",
     )
     add("--jfr", type=absolute, metavar="FILE", help="profile the leader during the measurement")
-    add("--slurm", action="store_true", help="then play the same jobs on Slurm, which must be 24.11 or newer")
+    either = parser.add_mutually_exclusive_group().add_argument
+    either("--slurm", action="store_true", help="then play the same jobs on Slurm, which must be 24.11 or newer")
+    either("--external", action="store_true", help="instead, measure the scheduler libraries; needs python3-grpcio")
+    either("--turns", action="store_true", help="instead, compare waits under a scheduler that claims its turns")
     options = parser.parse_args()
     if options.distribution and not (options.distribution / "bin/surestated").exists():
         parser.error(f"--distribution: {options.distribution} (expected: a directory with bin/surestated)")

@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import subprocess
 import time
 from argparse import Namespace
 from pathlib import Path
@@ -90,10 +91,13 @@ class SurestateSite:
     def run(self, *command: str) -> str:
         return host.output(*command, env=self._env)
 
-    def submit(self, job: Shape) -> str:
+    def daemon(self, name: str, *command: str) -> subprocess.Popen:
+        return host.daemon(name, *command, env=self._env)
+
+    def submit(self, job: Shape, hour_millis: int = 3_600_000, **keys) -> str:
         group = {
             "count": job.nodes,
-            "env": {"FAKE_RUN_MILLIS": str(job.hours * 3_600_000)},
+            "env": {"FAKE_RUN_MILLIS": str(job.hours * hour_millis)},
             "resources": {
                 "cpu": job.cores,
                 "memory": f"{job.gibibytes}Gi",
@@ -102,11 +106,19 @@ class SurestateSite:
         }
         if job.sliced:
             group["topology"] = {"sliceTasks": SLICE_NODES, "sliceLevel": "nvlink"}
-        return self._submit(group, tenant=job.tenant, timeLimit=f"{job.hours}h")
+        # A limit leaves a second for the task to start and end.
+        limit = f"{job.hours}h" if hour_millis == 3_600_000 else f"{job.hours * hour_millis + 1000}ms"
+        return self._submit(group, tenant=job.tenant, timeLimit=limit, **keys)
 
-    def submit_probe(self, tenant: str, urgent: bool) -> str:
+    def submit_spread(self, tenant: str, scheduler: str) -> str:
+        """Submits a job of one GPU that has a topology constraint."""
+        resources = {"cpu": 8, "memory": "32Gi", "devices": [{"kind": "GPU", "count": 1}]}
+        group = {"env": {"FAKE_RUN_MILLIS": "3600000"}, "resources": resources, "topology": {"spread": "node"}}
+        return self._submit(group, tenant=tenant, scheduler=scheduler)
+
+    def submit_probe(self, tenant: str, urgent: bool, **keys) -> str:
         group = {"resources": {"cpu": 1, "memory": "1Gi"}}
-        return self._submit(group, tenant=tenant, timeLimit="5m", priority=100 if urgent else 0)
+        return self._submit(group, tenant=tenant, timeLimit="5m", priority=100 if urgent else 0, **keys)
 
     def _submit(self, group: dict, **keys) -> str:
         groups = [{"name": "main", "command": ["./work"], **group}]
