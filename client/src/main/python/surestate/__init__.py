@@ -3,6 +3,7 @@
 from ._client import Client
 from ._closable import Stream
 from ._errors import JobFailed, SurestateError
+from ._holds import Holds
 from ._services import Services
 from ._types import Changes, Endpoint, Job, JobStatus, Json, Replica, Service, ServiceStatus, Task
 
@@ -10,6 +11,7 @@ __all__ = [
     "Changes",
     "Client",
     "Endpoint",
+    "Holds",
     "Job",
     "JobFailed",
     "JobStatus",

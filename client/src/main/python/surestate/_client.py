@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import os
 import ssl
 import time
@@ -15,6 +16,7 @@ from urllib.parse import quote
 from . import _listing, _streams
 from ._closable import Stop, Stream
 from ._errors import JobFailed
+from ._holds import Holds
 from ._services import Services
 from ._token import Token
 from ._transport import Transport
@@ -66,6 +68,24 @@ class Client:
     def services(self) -> Services:
         """The calls about services."""
         return Services(self._transport, self._tenant)
+
+    @property
+    def holds(self) -> Holds:
+        """The calls about holds."""
+        return cast(Holds, self.__dict__.get("holds", Holds(self._transport, self._tenant)))
+
+    @holds.setter
+    def holds(self, value: Holds) -> None:
+        # A program may have used this attribute before the property existed.
+        self.__dict__["holds"] = value
+
+    def on_behalf_of(self, person: str, *, tenant: str | None = None) -> Client:
+        """Returns a client with which a portal acts for one person, and optionally in another tenant."""
+        acting = copy.copy(self)
+        acting._transport = copy.copy(self._transport)
+        acting._transport.person = str(person) if person else ""
+        acting._tenant = self._tenant if tenant is None else tenant
+        return acting
 
     def submit(
         self,

@@ -40,6 +40,7 @@ class Transport:
         self._tls = tls
         self._current = 0
         self.timeout = timeout
+        self.person: str | None = None
 
     @contextmanager
     def open(
@@ -58,6 +59,8 @@ class Transport:
         host, port = server.hostname or "", server.port or _PORT
         patience = min(_CONNECT_SECONDS, self.timeout)
         headers = {"Idempotency-Key": request_id} if request_id else {}
+        if self.person is not None:
+            headers["Surestate-On-Behalf-Of"] = self.person
         connection = HTTPConnection(host, port, timeout=patience)
         if server.scheme == "https":
             connection = HTTPSConnection(host, port, timeout=patience, context=self._tls)

@@ -45,6 +45,7 @@ import io.surestate.cli.ledger.Export;
 import io.surestate.cli.ledger.HoldConfirm;
 import io.surestate.cli.ledger.HoldList;
 import io.surestate.cli.ledger.HoldRelease;
+import io.surestate.cli.ledger.HoldRenew;
 import io.surestate.cli.ledger.LedgerHistory;
 import io.surestate.cli.ledger.PlanCommit;
 import io.surestate.cli.ledger.PlanHold;
@@ -152,7 +153,8 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put("alloc", () -> new CommandGroup("List and release allocations.", allocCommands()));
         commands.put(
                 "hold",
-                () -> new CommandGroup("List, confirm and release holds (time-limited reservations).", holdCommands()));
+                () -> new CommandGroup(
+                        "List, renew, confirm and release holds (time-limited reservations).", holdCommands()));
         commands.put("plan", () -> new CommandGroup("Commit or reserve your own placement plan.", planCommands()));
         commands.put(
                 "ledger",
@@ -324,6 +326,7 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
     private Map<String, Supplier<Object>> holdCommands() {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new HoldList(context, connection));
+        commands.put("renew", () -> new HoldRenew(context, connection));
         commands.put("confirm", () -> new HoldConfirm(context, connection));
         commands.put("release", () -> new HoldRelease(context, connection));
         return commands;

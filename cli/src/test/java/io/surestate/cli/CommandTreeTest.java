@@ -67,6 +67,7 @@ class CommandTreeTest {
                         "ssctl node fence",
                         "ssctl alloc release",
                         "ssctl hold list",
+                        "ssctl hold renew",
                         "ssctl hold confirm",
                         "ssctl hold release",
                         "ssctl plan commit",

@@ -26,7 +26,7 @@ final class CommandChannel extends Channel {
     private static final long REPLACE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private static final Set<String> STREAMED_METADATA =
-            Set.of(Headers.AUTHORIZATION.name(), Headers.HISTORY_ID.name());
+            Set.of(Headers.AUTHORIZATION.name(), Headers.ON_BEHALF_OF.name(), Headers.HISTORY_ID.name());
 
     private record Opened(CommandStream stream, List<Optional<String>> metadata, long nanos) {}
 
@@ -81,6 +81,7 @@ final class CommandChannel extends Channel {
         }
         List<Optional<String>> metadata = List.of(
                 Optional.ofNullable(headers.get(Headers.AUTHORIZATION)),
+                Optional.ofNullable(headers.get(Headers.ON_BEHALF_OF)),
                 Optional.ofNullable(headers.get(Headers.HISTORY_ID)));
         if (current != null && current.metadata.equals(metadata) && !current.stream.isBroken()) {
             return Optional.of(current.stream);

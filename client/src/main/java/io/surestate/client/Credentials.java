@@ -1,13 +1,20 @@
 package io.surestate.client;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
+import io.surestate.api.Headers;
+import io.surestate.api.Roles;
+import io.surestate.api.Tokens;
 import io.surestate.tls.TlsContexts;
 import io.surestate.tls.TlsFiles;
 import io.surestate.tls.TlsStore;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,7 +29,14 @@ public final class Credentials {
     private final Optional<TlsStore> store;
     private final Optional<Supplier<String>> token;
 
+    private final Optional<String> person;
+
     private Credentials(Optional<TlsStore> store, Optional<Supplier<String>> token) {
+        this(store, token, Optional.empty());
+    }
+
+    private Credentials(Optional<TlsStore> store, Optional<Supplier<String>> token, Optional<String> person) {
+        this.person = person;
         this.store = store;
         this.token = token;
     }
@@ -57,7 +71,19 @@ public final class Credentials {
         if (!encrypted()) {
             throw new IllegalStateException("token: given without TLS (expected: Credentials.tls)");
         }
-        return new Credentials(store, Optional.of(supplier));
+        return new Credentials(store, Optional.of(supplier), person);
+    }
+
+    /**
+     * Names the person for whom a portal acts. With {@link SharedConnections}, the clients of all people use the same connections.
+     *
+     * @throws IllegalArgumentException if no person can have this name
+     */
+    public Credentials onBehalfOf(String name) {
+        Roles.accountProblem("on behalf of", name).ifPresent(problem -> {
+            throw new IllegalArgumentException(Tokens.redact(problem));
+        });
+        return new Credentials(store, token, Optional.of(name));
     }
 
     public boolean encrypted() {
@@ -75,10 +101,16 @@ public final class Credentials {
                 store.map(tls -> tls.key().isPresent() ? tls : TlsStore.trusting(tls.authorities())), Optional.empty());
     }
 
-    /** Adds the token to the calls of a channel that has none. */
+    /** Adds the token and the person to the calls of a channel that has none. */
     Channel authenticate(Channel channel) {
-        return token.map(supplier -> ClientInterceptors.intercept(channel, new BearerToken(supplier)))
-                .orElse(channel);
+        List<ClientInterceptor> headers = new ArrayList<>();
+        token.ifPresent(supplier -> headers.add(new BearerToken(supplier)));
+        person.ifPresent(name -> {
+            Metadata named = new Metadata();
+            named.put(Headers.ON_BEHALF_OF, name);
+            headers.add(MetadataUtils.newAttachHeadersInterceptor(named));
+        });
+        return ClientInterceptors.intercept(channel, headers);
     }
 
     Optional<TlsStore> store() {

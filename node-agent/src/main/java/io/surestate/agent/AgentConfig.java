@@ -8,6 +8,7 @@ import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
+import io.surestate.api.access.Portals;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
@@ -186,7 +187,7 @@ public record AgentConfig(
      * @param mpsPipeDirectory Absolute path of the CUDA MPS daemon's pipe directory. Default: GPU shares are not
      *     enforced.
      * @param accounts Local account of each principal, such as {@code alice: asmith}; the only way to run authenticated
-     *     jobs as root. Default: the tenant's account, else the ordinary account named like the principal.
+     *     jobs as root. With {@code "portal:NAME:*": "*"}, the people of that portal get their own accounts. Default: the tenant's account, else the ordinary account named like the principal.
      * @param tenantAccounts Local account of each tenant, other than root, for principals not in {@code accounts}.
      *     Default: none.
      * @param isolateJobs Give each authenticated job its own processes, shared memory and temporary directories. Such
@@ -255,7 +256,16 @@ public record AgentConfig(
 
         private static Map<String, String> accountMap(String field, @Nullable Map<String, String> given) {
             Map<String, String> sorted = given == null ? Map.of() : new TreeMap<>(given);
-            sorted.forEach((key, account) -> refuse(Names.accountProblem(field + "." + key, orEmpty(account))));
+            sorted.forEach((key, account) -> {
+                if (Portals.person(key).equals(Portals.OWN_ACCOUNT) && !Portals.OWN_ACCOUNT.equals(account)) {
+                    refuse(Optional.of(Names.message(
+                            field + "." + key,
+                            orEmpty(account),
+                            "*; an entry for the portal's own name gives all its people one account")));
+                } else if (!Portals.hasOwnAccount(sorted, key)) {
+                    refuse(Names.accountProblem(field + "." + key, orEmpty(account)));
+                }
+            });
             return Collections.unmodifiableMap(sorted);
         }
 

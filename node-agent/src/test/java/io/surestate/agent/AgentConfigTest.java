@@ -95,7 +95,8 @@ class AgentConfigTest {
 
     @Test
     void theEffectiveConfigurationCanBeReadAgain() {
-        AgentConfig config = parse(LEAST + "labels: {pool: a}\nstopGrace: 1500ms\n");
+        AgentConfig config =
+                parse(LEAST + "labels: {pool: a}\nstopGrace: 1500ms\ndrivers: {accounts: {'portal:hub:*': '*'}}\n");
         assertThat(parse(ConfigFile.write(config))).isEqualTo(config);
     }
 
@@ -104,6 +105,8 @@ class AgentConfigTest {
             delimiter = '|',
             value = {
                 "nodeName: A_b|nodeName: \"A_b\"",
+                "drivers: {accounts: {'portal:hub:*': web}}|drivers.accounts.portal:hub:*: \"web\" (expected: *;",
+                "drivers: {accounts: {hub: '*'}}|drivers.accounts.hub: \"*\"",
                 "servers: []|servers: empty (expected: at least one host:port)",
                 "servers: [x]|server: \"x\" (expected: host:port",
                 "resources: {cores: 3-1}|resources.cores: \"3-1\" (expected: core numbers",

@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.ClassUsers;
 import io.surestate.api.v1.JobClass;
 import java.util.Collection;
@@ -18,7 +19,9 @@ public record ClassAccess(String user, List<String> tenants) {
     public boolean isOpen(JobClass one) {
         boolean toAll = one.getAllow().getUsersCount() + one.getAllow().getTenantsCount() == 0;
         return (toAll || distance(one.getAllow()).isPresent())
-                && distance(one.getDeny()).isEmpty();
+                && distance(one.getDeny()).isEmpty()
+                // A portal can name anybody, so the name of a person only ever closes a class.
+                && !one.getDeny().getUsersList().contains(Portals.person(user));
     }
 
     public Optional<JobClass> defaultQos(Collection<JobClass> classes) {
@@ -33,7 +36,7 @@ public record ClassAccess(String user, List<String> tenants) {
 
     /** How closely the list names the user: 0 by name, 1 by the tenant, and one more for each ancestor. */
     private OptionalInt distance(ClassUsers listed) {
-        if (listed.getUsersList().contains(user)) {
+        if (listed.getUsersList().contains(user) || listed.getUsersList().contains(Portals.credentialHolder(user))) {
             return OptionalInt.of(0);
         }
         return IntStream.rangeClosed(1, tenants.size())

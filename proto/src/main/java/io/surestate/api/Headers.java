@@ -19,6 +19,10 @@ public final class Headers {
     public static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** In requests of a portal, optional: the person for whom it acts. */
+    public static final Metadata.Key<String> ON_BEHALF_OF =
+            Metadata.Key.of("surestate-on-behalf-of", Metadata.ASCII_STRING_MARSHALLER);
+
     /** Begins the user agent of the Java client from 0.4.0, which takes kinds of job events that it does not know. */
     public static final String CLIENT_USER_AGENT = "surestate-java";
 

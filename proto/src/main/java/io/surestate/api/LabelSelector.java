@@ -108,7 +108,11 @@ public record LabelSelector(List<List<Term>> conditions) {
     }
 
     public boolean matches(Job job) {
-        return isEmpty() || holds(term -> term.isIn(job.getSpec().getLabelsList()));
+        return matchesLabels(job.getSpec().getLabelsList());
+    }
+
+    public boolean matchesLabels(List<Label> labels) {
+        return isEmpty() || holds(term -> term.isIn(labels));
     }
 
     /** The ledger checks plans with this, so changing it needs a feature level. */

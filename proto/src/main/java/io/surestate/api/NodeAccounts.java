@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.Job;
 import java.io.IOException;
 import java.io.StringReader;
@@ -25,8 +26,11 @@ public record NodeAccounts(Map<String, String> byPrincipal, Map<String, String> 
     /** The accounts of a job's tasks. */
     public List<String> of(Job job) {
         if (!job.getPrincipal().isEmpty() && !job.getPrincipal().equals(Roles.ANONYMOUS)) {
-            return List.of(byPrincipal.getOrDefault(
-                    job.getPrincipal(), byTenant.getOrDefault(job.getTenant(), job.getPrincipal())));
+            String holder = Portals.accountHolder(byPrincipal, job.getPrincipal());
+            return List.of(
+                    Portals.hasOwnAccount(byPrincipal, job.getPrincipal())
+                            ? Portals.person(job.getPrincipal())
+                            : byPrincipal.getOrDefault(holder, byTenant.getOrDefault(job.getTenant(), holder)));
         }
         return job.getSpec().getGroupsList().stream()
                 .map(group -> group.getUser().isEmpty() ? anonymous : group.getUser())

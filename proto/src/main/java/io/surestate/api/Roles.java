@@ -18,7 +18,7 @@ public final class Roles {
     public static final String BOOTSTRAP = "admin";
 
     /** The roles of people and programs, for messages and help texts. */
-    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, member, viewer or metrics";
+    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, member, portal, viewer or metrics";
 
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
 
@@ -30,7 +30,7 @@ public final class Roles {
     }
 
     public static Optional<Role> named(String name) {
-        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_LOGIN).stream()
+        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_PORTAL).stream()
                 .filter(role -> name(role).equals(name))
                 .findFirst();
     }
@@ -63,6 +63,10 @@ public final class Roles {
             case ROLE_USER, ROLE_MEMBER ->
                 tenant.isEmpty()
                         ? Optional.of("tenant: absent (expected: the tenant of the user)")
+                        : Names.subdomainProblem("tenant", tenant);
+            case ROLE_PORTAL ->
+                tenant.isEmpty()
+                        ? Optional.of("tenant: absent (expected: the top tenant of the portal)")
                         : Names.subdomainProblem("tenant", tenant);
             default -> Optional.of(Names.message("role", name(role), CLIENT_ROLES));
         };

@@ -13,6 +13,7 @@ import io.surestate.statemachine.cluster.SetConsumableHandler;
 import io.surestate.statemachine.cluster.SetRulesHandler;
 import io.surestate.statemachine.cluster.TickHandler;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.SubmitJobHandler;
@@ -29,8 +30,10 @@ import io.surestate.statemachine.ledger.ClaimTurnsHandler;
 import io.surestate.statemachine.ledger.CommitPlanHandler;
 import io.surestate.statemachine.ledger.ConfirmHoldHandler;
 import io.surestate.statemachine.ledger.HoldPlanHandler;
+import io.surestate.statemachine.ledger.LeaseOwners;
 import io.surestate.statemachine.ledger.ReleaseAllocationsHandler;
 import io.surestate.statemachine.ledger.ReleaseHoldHandler;
+import io.surestate.statemachine.ledger.RenewHoldHandler;
 import io.surestate.statemachine.node.AttestNodeHandler;
 import io.surestate.statemachine.node.ClearNodeHandler;
 import io.surestate.statemachine.node.CordonHandler;
@@ -54,6 +57,7 @@ import io.surestate.statemachine.resource.ResourceHandler;
 import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.resource.TokenHandler;
 import io.surestate.statemachine.service.ReconcileServiceHandler;
+import java.util.Optional;
 
 /** One handler for each command. */
 final class StandardHandlers implements CommandHandlers {
@@ -88,6 +92,7 @@ final class StandardHandlers implements CommandHandlers {
     private final HoldPlanHandler holdPlan = new HoldPlanHandler();
     private final ConfirmHoldHandler confirmHold = new ConfirmHoldHandler();
     private final ClaimTurnsHandler claimTurns = new ClaimTurnsHandler();
+    private final RenewHoldHandler renewHold = new RenewHoldHandler();
     private final ReleaseHoldHandler releaseHold = new ReleaseHoldHandler();
     private final ReleaseAllocationsHandler releaseAllocations = new ReleaseAllocationsHandler();
     private final FenceNodeHandler fenceNode = new FenceNodeHandler();
@@ -109,6 +114,12 @@ final class StandardHandlers implements CommandHandlers {
 
     @Override
     public Outcome decide(StateTransaction txn, Envelope envelope) {
+        Optional<Outcome> denied =
+                txn.hasLevel(FeatureLevels.LEASES) ? LeaseOwners.refusal(txn.state(), envelope) : Optional.empty();
+        return denied.orElseGet(() -> dispatch(txn, envelope));
+    }
+
+    private Outcome dispatch(StateTransaction txn, Envelope envelope) {
         Caller caller = Caller.of(envelope);
         return switch (envelope.getCommandCase()) {
             case INIT_CLUSTER -> initCluster.decide(txn, envelope.getInitCluster());
@@ -132,6 +143,7 @@ final class StandardHandlers implements CommandHandlers {
             case TICK -> tick.decide(txn);
             case HOLD_PLAN -> holdPlan.decide(txn, caller, envelope.getHoldPlan());
             case CONFIRM_HOLD -> confirmHold.decide(txn, caller, envelope.getConfirmHold());
+            case RENEW_HOLD -> renewHold.decide(txn, caller, envelope.getRenewHold());
             case RELEASE_HOLD -> releaseHold.decide(txn, caller, envelope.getReleaseHold());
             case RELEASE_ALLOCATIONS -> releaseAllocations.decide(txn, caller, envelope.getReleaseAllocations());
             case FENCE_NODE -> fenceNode.decide(txn, envelope.getFenceNode());

@@ -43,6 +43,12 @@ public final class Audit extends ClusterCommand {
     @Option(names = "--principal", paramLabel = "NAME", description = "Only calls by this principal.")
     private String principal = "";
 
+    @Option(
+            names = "--person",
+            paramLabel = "NAME",
+            description = "Only calls that were made on behalf of this person.")
+    private String person = "";
+
     @Option(names = "--refused", description = "Only refused calls.")
     private boolean refused;
 
@@ -73,6 +79,7 @@ public final class Audit extends ClusterCommand {
                         .setSinceMillis(from)
                         .setUntilMillis(to)
                         .setPrincipal(principal)
+                        .setOnBehalfOf(person)
                         .setTenant(session.tenant())
                         .setOnlyRefused(refused)
                         .setLimit(limit)
@@ -109,7 +116,7 @@ public final class Audit extends ClusterCommand {
         for (AuditRecord record : records) {
             table.row(
                     Ages.moment(record.getTimeMillis()),
-                    record.getPrincipal(),
+                    record.getPrincipal() + (record.getOnBehalfOf().isEmpty() ? "" : " for " + record.getOnBehalfOf()),
                     record.getSource(),
                     record.getAction(),
                     record.getTenant(),

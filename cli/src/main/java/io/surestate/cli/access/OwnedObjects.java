@@ -1,9 +1,9 @@
 package io.surestate.cli.access;
 
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListSecretsRequest;
@@ -48,13 +48,11 @@ record OwnedObjects(List<Token> tokens, List<Service> services, List<Job> jobs, 
     }
 
     private static List<Job> jobs(Session session, String principal) {
-        ListJobsRequest request = ListJobsRequest.newBuilder()
-                .setFilter(JobFilter.newBuilder().addOwners(principal))
-                .setSummary(true)
-                .build();
+        // No index finds the people of a portal, so all live jobs are read.
+        ListJobsRequest request = ListJobsRequest.newBuilder().setSummary(true).build();
         return new JobPages(session, request)
                 .jobs()
-                .filter(job -> job.getPrincipal().equals(principal) && !job.hasElement())
+                .filter(job -> isOf(job.getPrincipal(), principal) && !job.hasElement())
                 .toList();
     }
 
@@ -65,8 +63,14 @@ record OwnedObjects(List<Token> tokens, List<Service> services, List<Job> jobs, 
                 ListSecretsResponse::getPage);
         return StreamSupport.stream(pages.spliterator(), false)
                 .flatMap(page -> page.getSecretsList().stream())
-                .filter(secret -> secret.getOwner().equals(principal))
+                .filter(secret -> isOf(secret.getOwner(), principal))
                 .toList();
+    }
+
+    /** A portal has what its people have, and a person also what portals have made in their name. */
+    private static boolean isOf(String owner, String principal) {
+        return Portals.credentialHolder(owner).equals(principal)
+                || (!principal.isEmpty() && Portals.person(owner).equals(principal));
     }
 
     boolean isEmpty() {

@@ -27,11 +27,12 @@ import picocli.CommandLine.Parameters;
 /** Generates a token and registers its hash ({@code ssctl token create}). */
 @Command(
         description =
-                "Create a bearer token and print it once. --tenant limits it to a tenant, and is required for users.",
+                "Create a bearer token and print it once. --tenant limits it to a tenant, and is required for users. A portal also gets the tenants below it.",
         footer = {
             "",
             "Examples:",
             "  ssctl token create alice --role user --tenant vision",
+            "  ssctl token create hub --role portal --tenant research",
             "  ssctl token create prometheus --role metrics --ttl 365d"
         })
 public final class TokenCreate extends ClusterCommand {

@@ -116,7 +116,7 @@ public final class UserRemove extends ClusterCommand {
                         DeleteSecretRequest.newBuilder()
                                 .setHeader(session.inTenant(secret.getTenant()).header(""))
                                 .setName(secret.getName())
-                                .setOwner(name)
+                                .setOwner(secret.getOwner())
                                 .build()));
         context.out()
                 .printf(

@@ -56,7 +56,7 @@ public final class WhoAmI extends ClusterCommand {
         table.row(
                 me.getPrincipal(),
                 Roles.name(me.getRole()),
-                me.getRole() == Role.ROLE_MEMBER && me.getTenantsCount() > 0
+                (me.getRole() == Role.ROLE_MEMBER || me.getRole() == Role.ROLE_PORTAL) && me.getTenantsCount() > 0
                         ? String.join(",", me.getTenantsList())
                         : TokenList.tenant(me.getTenant()),
                 method,

@@ -7,6 +7,7 @@ import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListAllocationsRequest;
 import io.surestate.api.v1.ListAllocationsResponse;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,6 +60,9 @@ public final class AllocList extends ClusterCommand {
     private List<String> states = List.of();
 
     @Mixin
+    private final LeaseFilter leases = new LeaseFilter();
+
+    @Mixin
     private final OutputOption output = new OutputOption();
 
     public AllocList(CliContext context, Connection connection) {
@@ -66,14 +71,20 @@ public final class AllocList extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        AllocationFilter.Builder filter =
-                AllocationFilter.newBuilder().setTenant(session.tenant()).setNode(node);
+        AllocationFilter.Builder filter = AllocationFilter.newBuilder()
+                .setTenant(session.tenant())
+                .setNode(node)
+                .setOwner(leases.owner())
+                .addAllLabelSelector(leases.conditions());
         states.forEach(state -> filter.addStates(state(state)));
         if (!job.isEmpty()) {
             filter.setJobUid(uid(session));
         }
         Owners owners = new Owners();
-        List<Allocation> held = allocations(session, filter.build(), owners);
+        BiPredicate<String, List<Label>> selected = leases.test();
+        List<Allocation> held = allocations(session, filter.build(), owners).stream()
+                .filter(one -> selected.test(one.getPrincipal(), one.getLabelsList()))
+                .toList();
         if (held.isEmpty() && !node.isEmpty()) {
             HistorySubject.requireNode(session, node);
         }
@@ -126,7 +137,8 @@ public final class AllocList extends ClusterCommand {
     private static Map<String, Long> expiries(Session session, List<Allocation> held) {
         boolean holds = held.stream().anyMatch(AllocList::isHeld);
         return holds
-                ? HoldList.fetch(session).stream().collect(Collectors.toMap(Hold::getId, Hold::getExpiresMillis))
+                ? HoldList.fetch(session, new LeaseFilter()).stream()
+                        .collect(Collectors.toMap(Hold::getId, Hold::getExpiresMillis))
                 : Map.of();
     }
 

@@ -3,6 +3,7 @@ package io.surestate.cli.ledger;
 import io.surestate.api.v1.HeldGang;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
+import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListHoldsRequest;
 import io.surestate.api.v1.ListHoldsResponse;
@@ -18,6 +19,7 @@ import io.surestate.command.output.Table;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,6 +39,9 @@ public final class HoldList extends ClusterCommand {
     private boolean all;
 
     @Mixin
+    private final LeaseFilter leases = new LeaseFilter();
+
+    @Mixin
     private final OutputOption output = new OutputOption();
 
     public HoldList(CliContext context, Connection connection) {
@@ -45,7 +50,9 @@ public final class HoldList extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        List<Hold> holds = fetch(session).stream()
+        BiPredicate<String, List<Label>> selected = leases.test();
+        List<Hold> holds = fetch(session, leases).stream()
+                .filter(hold -> selected.test(hold.getPrincipal(), hold.getLabelsList()))
                 .filter(hold -> all || hold.getState() == HoldState.HOLD_STATE_STANDING)
                 .toList();
         if (holds.isEmpty() && output.format() == OutputFormat.TABLE) {
@@ -57,7 +64,7 @@ public final class HoldList extends ClusterCommand {
     }
 
     private static String table(List<Hold> holds, Ages ages) {
-        Table table = new Table("ID", "STATE", "TENANT", "SCHEDULER", "FOR", "ALLOCATIONS", "AGE", "EXPIRES");
+        Table table = new Table("ID", "STATE", "TENANT", "SCHEDULER", "FOR", "ALLOCATIONS", "AGE", "EXPIRES", "OWNER");
         for (Hold hold : holds) {
             boolean active = hold.getState() == HoldState.HOLD_STATE_STANDING;
             table.row(
@@ -68,7 +75,8 @@ public final class HoldList extends ClusterCommand {
                     owners(hold.getGangsList()),
                     hold.getAllocations(),
                     ages.since(hold.getCreatedMillis()),
-                    active ? ages.until(hold.getExpiresMillis()) : "");
+                    active ? ages.until(hold.getExpiresMillis()) : "",
+                    hold.getPrincipal());
         }
         return table.toString();
     }
@@ -82,13 +90,15 @@ public final class HoldList extends ClusterCommand {
         return gang.getJobUid().isEmpty() ? "name " + gang.getName() : "job " + gang.getJobUid();
     }
 
-    /** Fetches all holds, oldest first. */
-    static List<Hold> fetch(Session session) {
+    /** Fetches the holds, oldest first. */
+    static List<Hold> fetch(Session session, LeaseFilter filter) {
         List<Hold> holds = new ArrayList<>();
         for (ListHoldsResponse reply : session.pages(
                 LedgerGrpc.getListHoldsMethod(),
                 page -> ListHoldsRequest.newBuilder()
                         .setTenant(session.tenant())
+                        .setOwner(filter.owner())
+                        .addAllLabelSelector(filter.conditions())
                         .setPage(page)
                         .build(),
                 ListHoldsResponse::getPage)) {

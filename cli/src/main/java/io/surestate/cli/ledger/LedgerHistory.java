@@ -100,7 +100,7 @@ public final class LedgerHistory extends ClusterCommand {
                     AllocationText.devices(change),
                     change.getEpoch(),
                     change.getScheduler(),
-                    change.getPrincipal(),
+                    change.getChangedBy().isEmpty() ? change.getPrincipal() : change.getChangedBy(),
                     change.getReason());
         }
         return table.toString();

@@ -75,6 +75,11 @@ public final class Usage extends ClusterCommand {
     private boolean losses;
 
     @Option(
+            names = "--leases",
+            description = "Show what holds and named allocations have kept, instead of jobs. The user is their owner.")
+    private boolean leases;
+
+    @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             description = "Output format: table, csv, json or yaml. Default: table.")
@@ -94,6 +99,9 @@ public final class Usage extends ClusterCommand {
         if (subtenants && (losses || keys.contains(Rows.JOB))) {
             throw CliException.usage("--subtenants: given (expected: not with --losses or --by job)");
         }
+        if (leases && (losses || keys.contains(Rows.JOB))) {
+            throw CliException.usage("--leases: given (expected: not with --losses or --by job)");
+        }
         if (losses) {
             return new Losses(context, session, format).show(given, period);
         }
@@ -103,7 +111,11 @@ public final class Usage extends ClusterCommand {
         }
         UsageTotals totals = new UsageTotals(keys.isEmpty() ? List.of(Rows.TENANT) : keys);
         UsageReader reader = new UsageReader(session, period, totals);
-        reader.read(subtenants);
+        if (leases) {
+            reader.readLeases(subtenants);
+        } else {
+            reader.read(subtenants);
+        }
         print(totals, reader.isIncomplete());
         reader.notes().forEach(context.err()::println);
         return ExitCode.DONE;

@@ -10,6 +10,7 @@ import io.surestate.api.v1.ListUsageSumsRequest;
 import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.UsageDimension;
 import io.surestate.client.SurestateException;
+import io.surestate.command.CliException;
 import io.surestate.command.PosixZone;
 import io.surestate.command.connect.Session;
 import io.surestate.command.job.UsageSums;
@@ -40,7 +41,7 @@ final class UsageReader {
             return;
         }
         try {
-            readSums(subtenants);
+            readSums(subtenants, false);
         } catch (SurestateException refused) {
             boolean jobsSuffice =
                     !subtenants && List.of(Usage.Rows.TENANT, Usage.Rows.USER).containsAll(totals.by());
@@ -49,6 +50,10 @@ final class UsageReader {
             }
             readJobs();
         }
+    }
+
+    void readLeases(boolean subtenants) {
+        readSums(subtenants, true);
     }
 
     boolean isIncomplete() {
@@ -60,17 +65,21 @@ final class UsageReader {
         return List.copyOf(notes);
     }
 
-    private void readSums(boolean subtenants) {
+    private void readSums(boolean subtenants, boolean leases) {
         ListUsageSumsRequest.Builder request = ListUsageSumsRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setStartMillis(period.startMillis())
                 .setEndMillis(period.endsNow() ? 0 : period.endMillis())
                 .setTimeZone(PosixZone.portableName(period.zone(), Instant.ofEpochMilli(period.endMillis())))
-                .setSubtenants(subtenants);
+                .setSubtenants(subtenants)
+                .setLeases(leases);
         totals.by().forEach(key -> request.addBy(UsageDimension.valueOf("USAGE_DIMENSION_" + key.name())));
         ListUsageSumsResponse sums = UsageSums.read(session, request);
+        if (leases && !sums.getLeases()) {
+            throw CliException.refused("UNSUPPORTED: --leases: given (expected: servers of 0.8.0 or newer)");
+        }
         sums.getSumsList().forEach(totals::add);
-        if (sums.getHasPeers()) {
+        if (sums.getHasPeers() && !leases) {
             visitJobs(page -> {});
         }
         incomplete = period.startMillis() < sums.getCompleteFromMillis() || sums.getApproximate();

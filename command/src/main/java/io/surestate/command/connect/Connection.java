@@ -1,5 +1,7 @@
 package io.surestate.command.connect;
 
+import io.surestate.api.Roles;
+import io.surestate.api.Tokens;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
@@ -92,6 +94,14 @@ public final class Connection {
             description =
                     "File with a bearer token. Default: the token in SSCTL_TOKEN, else SSCTL_TOKEN_FILE, else token: or tokenFile:.")
     private String tokenFile = "";
+
+    @Option(
+            names = "--on-behalf-of",
+            paramLabel = "PERSON",
+            scope = ScopeType.INHERIT,
+            order = 1_006,
+            description = "The person for whom a portal acts.")
+    private Optional<String> person = Optional.empty();
 
     @Option(
             names = "--plaintext",
@@ -278,7 +288,14 @@ public final class Connection {
             List<Endpoint> servers, Duration limit, Credentials credentials, Runnable beforeConnecting) {
         Runnable onSlowCall = () -> announceWait(Quantity.formatDuration(limit.toMillis()) + " for an answer from "
                 + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
-        ClusterClient client = context.caller().client(servers, context.random(), credentials);
+        person.flatMap(name -> Roles.accountProblem("--on-behalf-of", name)).ifPresent(problem -> {
+            throw CliException.usage(Tokens.redact(problem));
+        });
+        ClusterClient client = context.caller()
+                .client(
+                        servers,
+                        context.random(),
+                        person.map(credentials::onBehalfOf).orElse(credentials));
         return new Session(
                 client,
                 limit,
@@ -296,7 +313,8 @@ public final class Connection {
                         "--ca=" + ca,
                         "--cert=" + cert,
                         "--key=" + key,
-                        "--token-file=" + tokenFile)
+                        "--token-file=" + tokenFile,
+                        "--on-behalf-of=" + person.orElse(""))
                 .filter(option -> option.indexOf('=') < option.length() - 1)
                 .forEach(words::add);
         return words;

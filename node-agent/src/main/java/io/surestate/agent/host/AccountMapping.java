@@ -1,6 +1,7 @@
 package io.surestate.agent.host;
 
 import io.surestate.api.Names;
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
 import java.util.Collections;
@@ -22,12 +23,21 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
     }
 
     /**
-     * The account of the principal, else of its tenant, else the ordinary one of the same name.
+     * The account of the principal, else of its tenant, else the ordinary one of the same name. The people of a portal share its account, unless the mapping names them.
      *
      * @param requested the job's {@code user}, which can only confirm the choice
      * @throws TaskDeniedException saying what to configure
      */
     public Account resolve(String principal, String tenant, String requested) throws IOException {
+        if (!Portals.hasOwnAccount(byPrincipal, principal)) {
+            return accountOf(Portals.accountHolder(byPrincipal, principal), tenant, requested);
+        }
+        // The portal chooses this name, so the entry of a principal with the same name must not count.
+        return new AccountMapping(Map.of(), Map.of(), unprivilegedAgent)
+                .accountOf(Portals.person(principal), tenant, requested);
+    }
+
+    private Account accountOf(String principal, String tenant, String requested) throws IOException {
         String mapped = mapped(principal, tenant, "");
         if (!unprivilegedAgent.isEmpty() && !mapped.equals(unprivilegedAgent)) {
             throw denied(
@@ -75,7 +85,13 @@ public record AccountMapping(Map<String, String> byPrincipal, Map<String, String
     /** Returns whether several principals or tenants have the task's account, so that file modes do not keep them apart. It never blocks. */
     public boolean isShared(DesiredTask task) {
         String principal = task.getPrincipal();
-        String account = task.getLogin() ? principal : mapped(principal, task.getTenant(), principal);
+        boolean hasOwnAccount = Portals.hasOwnAccount(byPrincipal, principal);
+        if (!hasOwnAccount && !Portals.accountHolder(byPrincipal, principal).equals(principal)) {
+            return true;
+        }
+        String account = hasOwnAccount
+                ? Portals.person(principal)
+                : task.getLogin() ? principal : mapped(principal, task.getTenant(), principal);
         return !principal.isEmpty()
                 && Collections.frequency(byPrincipal.values(), account)
                                 + Collections.frequency(byTenant.values(), account)

@@ -43,6 +43,23 @@ class AccountMappingTest {
     }
 
     @Test
+    void thePeopleOfAPortalGetItsAccountAndNeverTheMappingOfTheirName() throws IOException {
+        AccountMapping portals = new AccountMapping(
+                Map.of("admin", "root", "hub", "daemon", "portal:hub:bob", "nobody", "portal:lab:*", "*"),
+                Map.of("ml", "nobody"),
+                "");
+
+        assertThat(portals.resolve("portal:hub:admin", "ml", "").name()).isEqualTo("daemon");
+        assertThat(portals.resolve("portal:hub:bob", "ml", "").name()).isEqualTo("nobody");
+        assertThat(portals.resolve("portal:other:admin", "ml", "").name()).isEqualTo("nobody");
+        for (String principal : List.of("portal:lab:admin", "portal:lab:hub", "portal:lab:root", "portal:lab:daemon")) {
+            assertThatThrownBy(() -> portals.resolve(principal, "ml", "")).isInstanceOf(TaskDeniedException.class);
+        }
+        assertThatThrownBy(() -> portals.resolve("portal:hub:ann", "ml", "nobody"))
+                .isInstanceOf(TaskDeniedException.class);
+    }
+
+    @Test
     void grantsRootOnlyToANamedPrincipal() throws IOException {
         assertThat(mapping.resolve("admin", "ops", "").uid()).isZero();
         assertThatThrownBy(() -> mapping.resolve("bob", "ops", "")).isInstanceOf(TaskDeniedException.class);
@@ -71,6 +88,12 @@ class AccountMappingTest {
                         .resolve(name.get(), "default", "")
                         .name())
                 .isEqualTo(name.get());
+
+        AccountMapping granted = new AccountMapping(Map.of("portal:lab:*", "*"), Map.of(), "");
+        assertThat(granted.resolve("portal:lab:" + name.get(), "default", "").name())
+                .isEqualTo(name.get());
+        assertThatThrownBy(() -> granted.resolve("portal:hub:" + name.get(), "default", ""))
+                .isInstanceOf(TaskDeniedException.class);
     }
 
     @ParameterizedTest

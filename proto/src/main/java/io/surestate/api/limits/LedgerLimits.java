@@ -48,4 +48,10 @@ public interface LedgerLimits {
 
     /** Names of consumable resources that a task may ask for, and models that a device request may list. */
     int ALTERNATIVES_MAX = 64;
+
+    /** Labels of a hold, or of a named allocation. */
+    int LABELS_MAX = 16;
+
+    /** The keys and values of labels in a plan, counted once for each allocation that gets them. */
+    int LABEL_CHARS_PER_PLAN_MAX = 1 << 20;
 }

@@ -133,12 +133,12 @@ public final class Authorizer {
     }
 
     /**
-     * As {@link #tenantFilter}, for jobs and allocations. A Unix login may get all tenants here, so the result must also pass
+     * As {@link #tenantFilter}, for jobs and allocations. A Unix login or a portal may get all tenants here, so the result must also pass
      * {@link Visibility}; the redaction of replies does that for entries that name their tenant.
      */
     public static String queueFilter(String requested) {
         Visibility visibility = Visibility.current();
-        return visibility.isLoginMember()
+        return (visibility.isLoginMember() || visibility.isPortal())
                         && (requested.isEmpty()
                                 || visibility.showsTenant(requested)
                                 || FormerMembers.includes(visibility.caller()))
@@ -154,6 +154,9 @@ public final class Authorizer {
         if (!requested.isEmpty() && !requested.equals(own)) {
             if (FormerMembers.includes(caller)) {
                 throw FormerMembers.refusal(caller);
+            }
+            if (caller.getRole() == Role.ROLE_PORTAL) {
+                throw denied(Names.message("tenant", requested, own + " or a tenant below it"));
             }
             throw denied(Names.message(
                     "tenant",
@@ -175,7 +178,7 @@ public final class Authorizer {
         boolean ofCallingRegion = JobGates.isSentBy(job, region());
         if (caller.getRole() != Role.ROLE_ADMIN
                 && !ofCallingRegion
-                && !caller.getPrincipal().equals(job.getPrincipal())) {
+                && !new Visibility(caller).owns(job.getPrincipal())) {
             throw notOwner(job);
         }
     }

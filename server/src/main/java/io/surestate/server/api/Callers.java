@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.surestate.api.ReportData;
 import io.surestate.api.Roles;
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
 import java.security.cert.X509Certificate;
@@ -41,7 +42,7 @@ public final class Callers {
     /** Returns the principal to charge for work, or the empty string for the server's own work. It grants no access. */
     public static String charged() {
         Identity caller = CURRENT.get();
-        return caller == null ? "" : caller.getPrincipal();
+        return caller == null ? "" : Portals.credentialHolder(caller.getPrincipal());
     }
 
     public static Context with(Context context, Identity caller) {

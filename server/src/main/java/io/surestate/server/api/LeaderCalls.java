@@ -15,6 +15,8 @@ import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Role;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.replication.log.Voter;
@@ -128,7 +130,14 @@ public final class LeaderCalls {
         }
         Metadata mark = new Metadata();
         mark.put(FORWARDED, self);
-        mark.put(Callers.FORWARDED, Callers.current().toByteArray());
+        // The leader looks the tenants of a portal up again, since there may be too many for a header.
+        Identity caller = Callers.current();
+        mark.put(
+                Callers.FORWARDED,
+                (caller.getRole() == Role.ROLE_PORTAL
+                                ? caller.toBuilder().clearTenants().build()
+                                : caller)
+                        .toByteArray());
         return ClientInterceptors.intercept(leader.get(), MetadataUtils.newAttachHeadersInterceptor(mark));
     }
 

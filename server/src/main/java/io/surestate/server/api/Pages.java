@@ -1,6 +1,7 @@
 package io.surestate.server.api;
 
 import io.surestate.api.Names;
+import io.surestate.api.access.Portals;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.PageInfo;
@@ -77,7 +78,7 @@ public final class Pages {
             Predicate<StateView> usable,
             LongFunction<CompletableFuture<StateView>> instead) {
         int size = size(page);
-        String principal = Callers.current().getPrincipal();
+        String principal = Portals.credentialHolder(Callers.current().getPrincipal());
         if (page.getToken().isEmpty()) {
             return reads.view(options).thenApply(view -> new Start(view, "", size, view.revision(), principal));
         }

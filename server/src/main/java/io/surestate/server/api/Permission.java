@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 /** The access policy: each RPC and HTTP route needs one permission, and each permission names the roles that have it. */
 public enum Permission {
     STATUS(
-            "admin operator scheduler user member viewer server",
+            "admin operator scheduler user member portal viewer server",
             "Cluster/GetStatus Cluster/ListServers Cluster/GetDigest"),
     HEALTH(
-            "admin operator scheduler user member viewer agent server metrics",
+            "admin operator scheduler user member portal viewer agent server metrics",
             "Health/Check Health/Watch /healthz /readyz /"),
     METRICS("admin operator viewer metrics", "/metrics /metrics/nodes /metrics/agents"),
-    IDENTITY("admin operator scheduler user member viewer agent server metrics", "Access/WhoAmI"),
-    READ("admin operator scheduler user member viewer", """
+    IDENTITY("admin operator scheduler user member portal viewer agent server metrics", "Access/WhoAmI"),
+    READ("admin operator scheduler user member portal viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
             Accounting/ListUsageSums Accounting/GetLosses Accounting/GetHistoryReach
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
@@ -30,18 +30,18 @@ public enum Permission {
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     /** Each command of a stream needs its own permission too. */
     OWN_REQUESTS(
-            "admin operator scheduler user member",
+            "admin operator scheduler user member portal",
             "Requests/GetOutcome Requests/AcknowledgeOutcomes Commands/StreamCommands"),
     JOBS(
-            "admin user member",
+            "admin user member portal",
             "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/UpdateJobs Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
-    SECRETS("admin user member", "Secrets/SetSecret Secrets/DeleteSecret"),
-    CANCEL("admin operator user member", "Jobs/CancelJob Jobs/CancelJobs"),
-    REQUEUE("admin user member", "Jobs/RequeueJob"),
-    EXEC("admin user member", "Jobs/Exec"),
+    SECRETS("admin user member portal", "Secrets/SetSecret Secrets/DeleteSecret"),
+    CANCEL("admin operator user member portal", "Jobs/CancelJob Jobs/CancelJobs"),
+    REQUEUE("admin user member portal", "Jobs/RequeueJob"),
+    EXEC("admin user member portal", "Jobs/Exec"),
     PLANS(
             "admin scheduler",
-            "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason Schedulers/ClaimTurns"),
+            "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/RenewHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason Schedulers/ClaimTurns"),
     /** These change no state and are frequent, so they are not audited. */
     SCHEDULERS("admin scheduler", "Schedulers/RenewLease Schedulers/PlaceGang Schedulers/WatchTelemetry"),
     OPERATE("admin operator", """

@@ -2,6 +2,7 @@ package io.surestate.server.api;
 
 import io.grpc.Context;
 import io.surestate.api.Roles;
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.error.Refused;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public final class ReadPool {
      * @param subject tells callers apart on a cluster without authentication, as far as their requests do
      */
     public <R> CompletableFuture<R> submit(String subject, Supplier<R> work) {
-        String principal = Callers.current().getPrincipal();
+        String principal = Portals.credentialHolder(Callers.current().getPrincipal());
         Context call = Context.current();
         CompletableFuture<R> answer = new CompletableFuture<>();
 

@@ -1,5 +1,6 @@
 package io.surestate.server.api;
 
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
@@ -15,8 +16,23 @@ public record Visibility(Identity caller) {
         return new Visibility(Callers.current());
     }
 
+    /** A portal is a member of each tenant in its subtree. */
     public boolean isMember() {
-        return caller.getRole() == Role.ROLE_MEMBER;
+        return caller.getRole() == Role.ROLE_MEMBER || isPortal();
+    }
+
+    public boolean isPortal() {
+        return caller.getRole() == Role.ROLE_PORTAL;
+    }
+
+    /** Returns whether the caller is a portal that names nobody, and so acts for all its people. */
+    public boolean isWholePortal() {
+        return isPortal() && Portals.person(caller.getPrincipal()).isEmpty();
+    }
+
+    /** Returns whether the caller is this principal, or its portal. */
+    public boolean owns(String owner) {
+        return caller.getPrincipal().equals(isWholePortal() ? Portals.credentialHolder(owner) : owner);
     }
 
     /** Whether the caller is a member that may belong to several tenants. */
@@ -26,7 +42,7 @@ public record Visibility(Identity caller) {
 
     /** Whether the caller may change, and read in full, what belongs to this principal. */
     public boolean hasAccessTo(String owner) {
-        return !isMember() || caller.getPrincipal().equals(owner);
+        return !isMember() || owns(owner);
     }
 
     /** Whether even the names of what belongs to this principal are hidden. */
@@ -60,6 +76,6 @@ public record Visibility(Identity caller) {
 
     /** Of a member, with the default first. */
     public List<String> tenants() {
-        return isLoginMember() ? caller.getTenantsList() : List.of(caller.getTenant());
+        return isLoginMember() || isPortal() ? caller.getTenantsList() : List.of(caller.getTenant());
     }
 }

@@ -1,9 +1,10 @@
 package io.surestate.server.share;
 
+import io.surestate.api.access.Portals;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts what each principal holds of a {@link SharedLimit}. Thread-safe. */
+/** Counts what each principal holds of a {@link SharedLimit}. The people of a portal count as one. Thread-safe. */
 public final class SharedCounter {
     private final SharedLimit limit;
     private final Map<String, Long> byPrincipal = new HashMap<>();
@@ -29,8 +30,9 @@ public final class SharedCounter {
     /** Takes an amount, also beyond the limit. */
     public synchronized void acquire(String principal, long amount) {
         used += amount;
-        if (byPrincipal.merge(principal, amount, Long::sum) == 0) {
-            byPrincipal.remove(principal);
+        String holder = Portals.credentialHolder(principal);
+        if (byPrincipal.merge(holder, amount, Long::sum) == 0) {
+            byPrincipal.remove(holder);
         }
     }
 
@@ -39,7 +41,7 @@ public final class SharedCounter {
     }
 
     public synchronized long of(String principal) {
-        return byPrincipal.getOrDefault(principal, 0L);
+        return byPrincipal.getOrDefault(Portals.credentialHolder(principal), 0L);
     }
 
     public synchronized long used() {

@@ -121,10 +121,20 @@ public final class HistoryHandler {
             return stale(
                     "sums of capacity up to", command.getCapacitySummedMillisBefore(), marks.getCapacitySummedMillis());
         }
+        String namedSummed = txn.hasLevel(FeatureLevels.LEASES) ? command.getNamedSummed() : "";
+        if (txn.hasLevel(FeatureLevels.LEASES)
+                && !command.getNamedSummedBefore().equals(marks.getNamedSummed())) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "sums of named allocations up to",
+                    command.getNamedSummedBefore(),
+                    marks.getNamedSummed());
+        }
         command.getDaysList().forEach(day -> txn.add(new Change.UsageSummed(day)));
         txn.add(new Change.MetaPut(meta.toBuilder()
                 .setHistoryMarks(marks.toBuilder()
                         .setSummed(command.getSummed())
+                        .setNamedSummed(namedSummed)
                         .setCapacitySummedMillis(command.getCapacitySummedMillis()))
                 .build()));
         return Outcomes.accepted();

@@ -306,6 +306,15 @@ public final class FeatureLevels {
     /** While a node of a nominated job is occupied, a command checks only the nominations on the nodes that it has changed. */
     public static final int LOCAL_NOMINATION_CHECKS = 13;
 
+    /** Holds can be renewed and have fencing tokens. They and named allocations have labels and sums of usage, and obey their owners. */
+    public static final int LEASES = 13;
+
+    /** A placement on a node without an agent is refused for the node's state, whatever its epoch. */
+    public static final int STATE_BEFORE_EPOCH = 13;
+
+    /** The role {@code portal} exists. */
+    public static final int PORTALS = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

@@ -80,6 +80,11 @@ public final class StateTransaction {
                 : "";
     }
 
+    /** Returns the principal that a hold or a named allocation records for a change. */
+    public String leaseActor() {
+        return hasLevel(FeatureLevels.LEASES) ? actingPrincipal() : "";
+    }
+
     /** A live view of the changes made so far. */
     public List<Change> changes() {
         return Collections.unmodifiableList(changes);
@@ -130,14 +135,24 @@ public final class StateTransaction {
 
     /** Moves a live allocation to another state. */
     public Allocation move(Allocation allocation, AllocationState to, String reason) {
-        return put(allocation.toBuilder().setState(to).setReason(reason).setChangedMillis(wallMillis()));
+        return put(allocation.toBuilder()
+                .setState(to)
+                .setReason(reason)
+                .setChangedBy(allocation.hasTask() ? "" : leaseActor())
+                .setChangedMillis(wallMillis()));
     }
 
     /** Removes an allocation from the ledger and frees its resources. */
     public void release(Allocation allocation, String reason) {
+        release(allocation, reason, allocation.hasTask() ? "" : leaseActor());
+    }
+
+    /** Releases an allocation, and records who caused that. */
+    public void release(Allocation allocation, String reason, String by) {
         add(new Change.AllocationRemoved(stamped(allocation.toBuilder()
                 .setState(AllocationState.ALLOCATION_STATE_RELEASED)
                 .setReason(reason)
+                .setChangedBy(by)
                 .setChangedMillis(wallMillis()))));
     }
 

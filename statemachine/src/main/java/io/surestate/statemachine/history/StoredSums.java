@@ -30,6 +30,11 @@ public record StoredSums(RowReader store, long revision) {
         return positionsAfter(store, IndexRows.releasedAllocations(), position, revision, limit);
     }
 
+    /** Returns the same for named allocations. */
+    public List<String> namedReleasedAfter(String position, int limit) {
+        return positionsAfter(store, IndexRows.releasedWithoutJob(), position, revision, limit);
+    }
+
     static List<String> positionsAfter(RowReader store, ByteString list, String after, long revision, int limit) {
         List<String> positions = new ArrayList<>();
         String end = IndexRows.position(revision + 1, "");

@@ -8,6 +8,7 @@ import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Resources;
@@ -23,6 +24,7 @@ import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,6 +52,7 @@ final class AllocationWriter {
 
     /** Allocations under the gang's name. */
     List<Allocation> named(GangPlacement gang) {
+        Collection<Label> labels = txn.hasLevel(FeatureLevels.LEASES) ? commitContext.labelsOf(gang) : List.of();
         for (int i = 0; i < gang.getPlacementsCount(); i++) {
             conflicts.aboutPlacement(i);
             Placement placement = assigned(gang.getPlacements(i));
@@ -63,6 +66,7 @@ final class AllocationWriter {
                             allocation(placement)
                                     .setTenant(commitContext.caller().tenant())
                                     .setName(gang.getName())
+                                    .addAllLabels(labels)
                                     .setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP)));
         }
         conflicts.aboutTheGang();
@@ -138,7 +142,9 @@ final class AllocationWriter {
             return node;
         }
         long epoch = node.get().node().getStatus().getEpoch();
-        if (placement.getNodeEpoch() != epoch) {
+        // A node whose agent has never registered has no epoch that a plan could name.
+        boolean hasEpoch = epoch != 0 || !txn.hasLevel(FeatureLevels.STATE_BEFORE_EPOCH);
+        if (hasEpoch && placement.getNodeEpoch() != epoch) {
             conflicts.add(
                     ConflictKind.CONFLICT_KIND_NODE,
                     name,

@@ -25,11 +25,7 @@ public final class CommitPlanHandler {
                 plan,
                 plan.getMode(),
                 CommitContext.of(
-                        txn,
-                        caller,
-                        plan.getScheduler(),
-                        "",
-                        ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0)));
+                        txn, caller, plan, "", ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0)));
         // The leader checks the room for further elements only in the plans of its own queue.
         if (plan.getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             NextElements.afterPlan(

@@ -31,17 +31,12 @@ import java.util.Optional;
 public final class ConfirmHoldHandler {
     public Outcome decide(StateTransaction txn, Caller caller, ConfirmHold command) {
         return Holds.find(txn, caller, command.getHold())
-                .map(hold -> confirm(txn, caller, hold, command))
+                .map(hold -> Holds.refusalIfOver(txn, hold).orElseGet(() -> confirm(txn, caller, hold, command)))
                 .orElseGet(() -> Holds.notFound(txn, caller, command.getHold()));
     }
 
     private static Outcome confirm(StateTransaction txn, Caller caller, Hold hold, ConfirmHold command) {
-        if (!Holds.isActive(hold)) {
-            return Holds.over(txn, hold);
-        }
-        if (hold.getExpiresMillis() <= txn.timeMillis()) {
-            return Holds.over(txn, Holds.expire(txn, hold));
-        }
+
         List<Allocation> held = txn.state().heldBy(hold.getId());
         List<PlanConflict> conflicts =
                 conflicts(txn, caller, hold, held, ExternalLimits.of(txn, caller, command.getWindowStartsList(), 0));
@@ -62,23 +57,13 @@ public final class ConfirmHoldHandler {
     }
 
     private static void bind(StateTransaction txn, HeldGang gang, List<Allocation> held) {
-        List<Allocation> allocations = of(gang, held);
+        List<Allocation> allocations = Holds.of(gang, held);
         if (gang.getJobUid().isEmpty()) {
             allocations.forEach(allocation -> txn.move(allocation, AllocationState.ALLOCATION_STATE_BOUND, ""));
         } else {
             JobEntry entry = txn.state().job(gang.getJobUid()).orElseThrow();
             JobAllocations.bind(txn, entry, allocations);
         }
-    }
-
-    private static List<Allocation> of(HeldGang gang, List<Allocation> held) {
-        return held.stream().filter(allocation -> belongs(allocation, gang)).toList();
-    }
-
-    private static boolean belongs(Allocation allocation, HeldGang gang) {
-        return gang.getJobUid().isEmpty()
-                ? allocation.getName().equals(gang.getName())
-                : allocation.getTask().getJobUid().equals(gang.getJobUid());
     }
 
     private static List<PlanConflict> conflicts(
@@ -91,7 +76,7 @@ public final class ConfirmHoldHandler {
                 checkJob(txn, caller, hold, gang, conflicts);
             }
             boolean open = conflicts.none();
-            List<Allocation> own = of(gang, held);
+            List<Allocation> own = Holds.of(gang, held);
             for (int position = 0; position < own.size(); position++) {
                 conflicts.aboutPlacement(position);
                 checkAllocation(txn, own.get(position), open, conflicts);

@@ -69,10 +69,20 @@ final class ExternalLimits {
     /** Checks a gang of a hold that is being confirmed. Limits may have been lowered since the hold was made, and windows are nearer. */
     void checkHeld(StateTransaction txn, HeldGang gang, List<Allocation> held, Conflicts conflicts) {
         Optional<Job> job = txn.state().job(gang.getJobUid()).map(JobEntry::job);
+        checkKept(txn, job, held, until(txn, job), conflicts);
+    }
+
+    /** Checks a gang of a hold that is being renewed. It needs its nodes only until the hold expires. */
+    void checkRenewed(StateTransaction txn, HeldGang gang, List<Allocation> held, Conflicts conflicts) {
+        checkKept(txn, txn.state().job(gang.getJobUid()).map(JobEntry::job), held, heldUntil, conflicts);
+    }
+
+    private void checkKept(
+            StateTransaction txn, Optional<Job> job, List<Allocation> held, long until, Conflicts conflicts) {
         int jobs = job.filter(ExternalLimits::runs).isPresent() ? 0 : 1;
         conflicts.aboutTheGang();
         quotas.check(txn.state(), job, ClassLimit.counted(measure(txn.state(), held), held.size(), jobs), conflicts);
-        reservations.check(held.stream().map(Allocation::getNode).toList(), until(txn, job), conflicts);
+        reservations.check(held.stream().map(Allocation::getNode).toList(), until, conflicts);
     }
 
     private static Quantities measure(ClusterState state, List<Allocation> allocations) {

@@ -26,23 +26,19 @@ public final class HoldPlanHandler {
     public Outcome decide(StateTransaction txn, Caller caller, HoldPlan command) {
         Optional<ExternalLimits> limits =
                 ExternalLimits.of(txn, caller, command.getWindowStartsList(), command.getTtlMillis());
-        return refusal(txn, caller, command).orElseGet(() -> hold(txn, caller, command, limits));
+        return Holds.ttlRefusal(command.getTtlMillis())
+                .or(() -> refusal(txn, caller, command))
+                .orElseGet(() -> hold(txn, caller, command, limits));
     }
 
     /** Makes a hold for the built-in queue, which has heeded quotas and reservations itself. */
     static Outcome withinQueueLimits(StateTransaction txn, Caller caller, HoldPlan command) {
-        return refusal(txn, caller, command).orElseGet(() -> hold(txn, caller, command, Optional.empty()));
+        return Holds.ttlRefusal(command.getTtlMillis())
+                .or(() -> refusal(txn, caller, command))
+                .orElseGet(() -> hold(txn, caller, command, Optional.empty()));
     }
 
     private static Optional<Outcome> refusal(StateTransaction txn, Caller caller, HoldPlan command) {
-        long ttl = command.getTtlMillis();
-        if (ttl < LedgerLimits.HOLD_TTL_MILLIS_MIN || ttl > LedgerLimits.HOLD_TTL_MILLIS_MAX) {
-            return Optional.of(Outcomes.rejected(
-                    ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
-                    "ttl",
-                    Long.toString(ttl),
-                    LedgerLimits.HOLD_TTL_MILLIS_MIN + " to " + LedgerLimits.HOLD_TTL_MILLIS_MAX + " milliseconds"));
-        }
         boolean onlyPlacements = command.getPlan().getGangsList().stream()
                 .allMatch(gang -> !gang.getNominate() && gang.getMove().isEmpty() && gang.getEvictionsCount() == 0);
         if (!onlyPlacements || command.getPlan().getGangsCount() == 0) {
@@ -103,10 +99,7 @@ public final class HoldPlanHandler {
         StateTransaction branch = txn.branch();
         String id = branch.nextId();
         PlanResult result = PlanCommit.commit(
-                branch,
-                plan,
-                PlanMode.PLAN_MODE_ALL_OR_NOTHING,
-                CommitContext.of(branch, caller, plan.getScheduler(), id, limits));
+                branch, plan, PlanMode.PLAN_MODE_ALL_OR_NOTHING, CommitContext.of(branch, caller, plan, id, limits));
         if (result.getConflictsCount() > 0) {
             return Outcomes.plan(result);
         }
@@ -126,6 +119,9 @@ public final class HoldPlanHandler {
                     .setGeneration(gang.getGeneration())
                     .setAttempt(gang.getAttempt())
                     .setName(gang.getName()));
+        }
+        if (txn.hasLevel(FeatureLevels.LEASES)) {
+            hold.setFencingToken(Holds.nextFencingToken(branch)).addAllLabels(plan.getLabelsList());
         }
         forgetOldest(branch, owner(txn, caller));
         Hold done = branch.put(hold.setAllocations(allocations));

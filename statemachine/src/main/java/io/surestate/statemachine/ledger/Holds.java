@@ -1,7 +1,10 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.HeldGang;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
 import io.surestate.log.v1.Outcome;
@@ -47,7 +50,7 @@ public final class Holds {
         return hold.getState() == HoldState.HOLD_STATE_STANDING;
     }
 
-    static Hold expire(StateTransaction txn, Hold hold) {
+    private static Hold expire(StateTransaction txn, Hold hold) {
         return free(txn, hold, HoldState.HOLD_STATE_EXPIRED);
     }
 
@@ -55,7 +58,7 @@ public final class Holds {
     static Hold free(StateTransaction txn, Hold hold, HoldState how) {
         String reason = "hold " + (how == HoldState.HOLD_STATE_EXPIRED ? "expired" : "released");
         for (Allocation held : txn.state().heldBy(hold.getId())) {
-            txn.release(held, reason);
+            txn.release(held, reason, endedBy(txn, how));
         }
         return end(txn, hold, how);
     }
@@ -67,11 +70,60 @@ public final class Holds {
         long ended = expired ? hold.getExpiresMillis() : txn.timeMillis();
         return txn.put(hold.toBuilder()
                 .setState(how)
+                .setEndedBy(endedBy(txn, how))
                 .setEndedMillis(ended + txn.wallOffsetMillis())
                 .setEndedOffsetMillis(txn.wallOffsetMillis()));
     }
 
-    static Outcome over(StateTransaction txn, Hold hold) {
+    /** The request that finds a hold expired has not ended it. */
+    private static String endedBy(StateTransaction txn, HoldState how) {
+        return how == HoldState.HOLD_STATE_EXPIRED ? "" : txn.leaseActor();
+    }
+
+    /** Returns the refusal of a hold that has ended. One that is past its time expires now, without waiting for a tick. */
+    static Optional<Outcome> refusalIfOver(StateTransaction txn, Hold hold) {
+        if (!isActive(hold)) {
+            return Optional.of(over(txn, hold));
+        }
+        return hold.getExpiresMillis() <= txn.timeMillis()
+                ? Optional.of(over(txn, expire(txn, hold)))
+                : Optional.empty();
+    }
+
+    static Optional<Outcome> ttlRefusal(long ttl) {
+        return ttl >= LedgerLimits.HOLD_TTL_MILLIS_MIN && ttl <= LedgerLimits.HOLD_TTL_MILLIS_MAX
+                ? Optional.empty()
+                : Optional.of(Outcomes.rejected(
+                        ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                        "ttl",
+                        Long.toString(ttl),
+                        LedgerLimits.HOLD_TTL_MILLIS_MIN + " to " + LedgerLimits.HOLD_TTL_MILLIS_MAX
+                                + " milliseconds"));
+    }
+
+    /**
+     * Returns a token that is greater than all before it. The counter orders the commands of one entry, and the revision carries it
+     * past the tokens that a restore has lost.
+     */
+    static long nextFencingToken(StateTransaction txn) {
+        ClusterMeta meta = txn.state().meta();
+        long token = Math.max(meta.getFencingToken() + 1, txn.index());
+        txn.add(new Change.MetaPut(meta.toBuilder().setFencingToken(token).build()));
+        return token;
+    }
+
+    /** Returns those allocations of a hold that belong to one of its gangs. */
+    static List<Allocation> of(HeldGang gang, List<Allocation> held) {
+        return held.stream().filter(allocation -> belongs(allocation, gang)).toList();
+    }
+
+    private static boolean belongs(Allocation allocation, HeldGang gang) {
+        return gang.getJobUid().isEmpty()
+                ? allocation.getName().equals(gang.getName())
+                : allocation.getTask().getJobUid().equals(gang.getJobUid());
+    }
+
+    private static Outcome over(StateTransaction txn, Hold hold) {
         String how = hold.getState().name().replace("HOLD_STATE_", "");
         return Outcomes.rejected(
                 ErrorCode.ERROR_CODE_HOLD_OVER,

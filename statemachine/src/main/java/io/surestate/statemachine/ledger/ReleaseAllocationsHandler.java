@@ -7,6 +7,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ReleaseAllocations;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.value.AllocationStates;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Releases named allocations for their owner. Idempotent. A stale epoch, a task's allocation or another owner's fails
+ * Releases named allocations for their owner. Idempotent. A stale epoch, a task's allocation or another tenant's fails
  * the whole request. Releasing one nomination of a gang releases all.
  */
 public final class ReleaseAllocationsHandler {
@@ -43,12 +44,18 @@ public final class ReleaseAllocationsHandler {
         return meant.values().stream()
                 .flatMap(allocation -> refusal(caller, allocation).stream())
                 .findFirst()
-                .orElseGet(() -> release(txn, meant.values()));
+                .orElseGet(() -> release(txn, caller, meant.values()));
     }
 
-    private static Outcome release(StateTransaction txn, Collection<Allocation> meant) {
-        meant.forEach(allocation -> txn.release(allocation, "released by its owner"));
+    private static Outcome release(StateTransaction txn, Caller caller, Collection<Allocation> meant) {
+        meant.forEach(allocation -> txn.release(allocation, "released by " + releaser(txn, caller, allocation)));
         return Outcomes.released(meant.size());
+    }
+
+    private static String releaser(StateTransaction txn, Caller caller, Allocation allocation) {
+        return txn.hasLevel(FeatureLevels.LEASES) && !caller.principal().equals(allocation.getPrincipal())
+                ? caller.principal()
+                : "its owner";
     }
 
     private static Optional<Outcome> refusal(Caller caller, Allocation allocation) {

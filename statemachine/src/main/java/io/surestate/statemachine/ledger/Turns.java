@@ -92,6 +92,14 @@ final class Turns {
         }
     }
 
+    /** Returns whether the queue has made this hold as the turn of a job. */
+    static boolean isTurn(StateTransaction txn, Hold hold) {
+        return txn.state()
+                .job(hold.getGangs(0).getJobUid())
+                .filter(entry -> entry.job().getStatus().getTurn().getHold().equals(hold.getId()))
+                .isPresent();
+    }
+
     static void withdraw(StateTransaction txn, Job job) {
         release(txn, job);
         JobEdit edit =

@@ -5,7 +5,6 @@ import io.surestate.api.Tokens;
 import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
@@ -50,7 +49,11 @@ public final class TokenKind extends ResourceKind<Token> {
 
     @Override
     public int levelOf(Token token) {
-        return token.getRole() == Role.ROLE_MEMBER ? FeatureLevels.MEMBERS : level();
+        return switch (token.getRole()) {
+            case ROLE_MEMBER -> FeatureLevels.MEMBERS;
+            case ROLE_PORTAL -> FeatureLevels.PORTALS;
+            default -> level();
+        };
     }
 
     @Override

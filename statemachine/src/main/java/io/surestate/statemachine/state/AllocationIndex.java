@@ -3,6 +3,7 @@ package io.surestate.statemachine.state;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.statemachine.state.value.AllocationStates;
+import io.surestate.statemachine.state.value.HeapSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,9 +17,10 @@ import org.pcollections.TreePSet;
  * NVLink domain of an IMEX channel. Immutable.
  *
  * @param entries by owner, then by node, then by id
+ * @param labelBytes is the estimated heap of the labels of all allocations
  */
-record AllocationIndex(TreePSet<Entry> entries) {
-    static final AllocationIndex EMPTY = new AllocationIndex(TreePSet.empty());
+record AllocationIndex(TreePSet<Entry> entries, long labelBytes) {
+    static final AllocationIndex EMPTY = new AllocationIndex(TreePSet.empty(), 0);
 
     /** @param owner one of the keys below */
     record Entry(String owner, String node, String id) implements Comparable<Entry> {
@@ -98,7 +100,7 @@ record AllocationIndex(TreePSet<Entry> entries) {
         for (String owner : keys(added)) {
             more = more.plus(new Entry(owner, added.getNode(), added.getId()));
         }
-        return new AllocationIndex(more);
+        return new AllocationIndex(more, labelBytes + HeapSize.ofLabels(added.getLabelsList()));
     }
 
     /** Reindexes a changed allocation. */
@@ -112,7 +114,7 @@ record AllocationIndex(TreePSet<Entry> entries) {
         for (String owner : keys(live)) {
             fewer = fewer.minus(new Entry(owner, live.getNode(), live.getId()));
         }
-        return new AllocationIndex(fewer);
+        return new AllocationIndex(fewer, labelBytes - HeapSize.ofLabels(live.getLabelsList()));
     }
 
     /** Returns the uids of the jobs with nominations, in order. It reads one entry of each. */

@@ -376,6 +376,7 @@ public final class ClusterState {
                 + tasks
                 + allocations
                 + nodes.bytes()
+                + nodes.byOwner().labelBytes()
                 + holds.bytes()
                 + requests.bytes()
                 + quotas.heapBytes()

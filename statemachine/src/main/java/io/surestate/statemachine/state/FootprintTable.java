@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.access.Portals;
 import org.pcollections.TreePMap;
 
 /** Sums up the live jobs of each principal. Only admission on the leader reads it, and no decision of apply. Immutable. */
@@ -19,15 +20,17 @@ public final class FootprintTable {
     }
 
     public Footprint of(String principal) {
-        return byPrincipal.getOrDefault(principal, Footprint.NONE);
+        return byPrincipal.getOrDefault(Portals.credentialHolder(principal), Footprint.NONE);
     }
 
     FootprintTable with(JobEntry entry) {
-        return plus(entry.job().getPrincipal(), Footprint.of(entry));
+        return plus(Portals.credentialHolder(entry.job().getPrincipal()), Footprint.of(entry));
     }
 
     FootprintTable without(JobEntry entry) {
-        return plus(entry.job().getPrincipal(), Footprint.of(entry).negated());
+        return plus(
+                Portals.credentialHolder(entry.job().getPrincipal()),
+                Footprint.of(entry).negated());
     }
 
     private FootprintTable plus(String principal, Footprint more) {

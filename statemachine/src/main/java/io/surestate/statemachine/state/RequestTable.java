@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.access.Portals;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
 import io.surestate.statemachine.state.value.HeapSize;
@@ -37,7 +38,7 @@ public record RequestTable(
     /** The tenant and principal that outcome limits apply to. */
     record Owner(String tenant, String principal) implements Comparable<Owner> {
         static Owner of(RequestKey key) {
-            return new Owner(key.getTenant(), key.getPrincipal());
+            return new Owner(key.getTenant(), Portals.credentialHolder(key.getPrincipal()));
         }
 
         @Override
@@ -150,7 +151,8 @@ public record RequestTable(
 
     /** Returns the counts of a principal, one for each tenant. */
     private Stream<Count> countsOf(String principal) {
-        return perOwner.subMap(new Owner("", principal), new Owner("", principal + '\0')).values().stream();
+        String holder = Portals.credentialHolder(principal);
+        return perOwner.subMap(new Owner("", holder), new Owner("", holder + '\0')).values().stream();
     }
 
     RequestTable with(RequestOutcome whole) {

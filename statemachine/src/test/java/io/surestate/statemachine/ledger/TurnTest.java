@@ -99,6 +99,15 @@ class TurnTest {
     }
 
     @Test
+    void aTurnCannotBeRenewed() {
+        String uid = submit("a");
+        grant(uid);
+
+        TestCluster.assertRefused(
+                cluster.run(Plans.renew(turn(uid).getHold(), 60_000, 0)), ErrorCode.ERROR_CODE_ILLEGAL_STATE);
+    }
+
+    @Test
     void aClientThatNamesTheBuiltInSchedulerGrantsNoTurn() {
         String uid = submit("a");
         cluster.run(of(claims(uid)));

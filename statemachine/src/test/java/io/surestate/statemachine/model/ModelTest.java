@@ -8,6 +8,7 @@ import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.FaultListener;
 import io.surestate.statemachine.StateEngine;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.state.ClusterState;
@@ -121,6 +122,37 @@ class ModelTest {
             return new Seen(seen, model.state.finished > 0, moved);
         } finally {
             delete(directory);
+        }
+    }
+
+    @Property(tries = 20, seed = SEED, shrinking = ShrinkingMode.BOUNDED)
+    void leasesAreWhatTheModelSays(@ForAll @Size(150) List<@IntRange(max = NUMBERS) Integer> numbers)
+            throws IOException {
+        Path directory = Files.createTempDirectory(DIRECTORIES, "model");
+        TreeSet<String> seen = new TreeSet<>();
+        try (Replica replica = new Replica(directory, InMemoryStateStore::open)) {
+            NaiveCluster model = new NaiveCluster();
+            model.hasLeases = true;
+            RandomLedgerCommands commands = new RandomLedgerCommands();
+            replica.apply(0, List.of(Commands.init(), Commands.raiseLevel(FeatureLevels.LEASES)));
+            for (String node : RandomLedgerCommands.NODES) {
+                step(replica, model, commands, Commands.register(Plans.accelerated(node, 2)));
+            }
+            for (int i = 0; i < numbers.size(); i++) {
+                Envelope command = commands.nextOfLeases(replica.state(), numbers.get(i));
+                seen.add(command.getCommandCase() + " " + kind(step(replica, model, commands, command)));
+                assertThat(Words.of(replica.state())).isEqualTo(Words.of(model.state));
+                if (i % CHECKPOINT_EVERY == CHECKPOINT_EVERY - 1) {
+                    replica.restore();
+                }
+            }
+        } finally {
+            delete(directory);
+        }
+        for (String kind : List.of("STANDING", "HOLD_OVER", "STALE_EPOCH", "PERMISSION_DENIED")) {
+            Statistics.label(kind)
+                    .collect(seen.contains("RENEW_HOLD " + kind))
+                    .coverage(coverage -> coverage.check(true).percentage(percent -> percent > 10));
         }
     }
 

@@ -17,6 +17,7 @@ import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.HoldPlan;
+import io.surestate.log.v1.RenewHold;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.SetCountable;
 import io.surestate.log.v1.SetRules;
@@ -38,6 +39,12 @@ final class NaiveCluster {
     private static final long HOUR_MILLIS = 3_600_000;
     private static final long DAY_MILLIS = 24 * HOUR_MILLIS;
     private static final long WEEK_MILLIS = 7 * 24 * HOUR_MILLIS;
+
+    private final Map<String, String> ownersOfHolds = new TreeMap<>();
+    private long fencingToken;
+
+    /** At the first level, holds have neither owners nor fencing tokens. */
+    boolean hasLeases;
 
     final NaiveState state = new NaiveState();
     private long index;
@@ -147,8 +154,30 @@ final class NaiveCluster {
         return falls < 2 ? 0 : Math.min(DAY_MILLIS, HOUR_MILLIS << (falls - 2));
     }
 
+    /** Only the random holds have owners, and so the allocations that they have made. */
+    private boolean isDenied(Envelope command) {
+        List<String> holds = new ArrayList<>(List.of(
+                command.getConfirmHold().getHold(),
+                command.getRenewHold().getHold(),
+                command.getReleaseHold().getHold()));
+        state.allocations.values().stream()
+                .filter(place -> place.job.isEmpty()
+                        && place.tenant.equals(command.getTenant())
+                        && place.name.equals(command.getReleaseAllocations().getName()))
+                .forEach(place -> holds.add(place.hold));
+        boolean forgotten = !command.hasReleaseAllocations() && holds.stream().noneMatch(state.holds::containsKey);
+        return !command.getAnyOwner()
+                && !forgotten
+                && holds.stream()
+                        .map(id -> ownersOfHolds.getOrDefault(id, "anonymous"))
+                        .anyMatch(owner -> !owner.equals("anonymous") && !owner.equals(command.getPrincipal()));
+    }
+
     private String decide(Envelope command) {
         String tenant = command.getTenant();
+        if (hasLeases && isDenied(command)) {
+            return "PERMISSION_DENIED";
+        }
         return switch (command.getCommandCase()) {
             case SUBMIT_JOB -> submit(command);
             case CANCEL_JOB -> cancel(command);
@@ -159,7 +188,8 @@ final class NaiveCluster {
                                 command.getResizeJob().getJob(),
                                 command.getResizeJob().getCount());
             case COMMIT_PLAN -> commit(command.getCommitPlan().getPlan(), tenant);
-            case HOLD_PLAN -> hold(command.getHoldPlan(), tenant);
+            case HOLD_PLAN -> hold(command.getHoldPlan(), tenant, command.getPrincipal());
+            case RENEW_HOLD -> renew(command.getRenewHold());
             case CONFIRM_HOLD -> confirm(command.getConfirmHold().getHold(), tenant);
             case RELEASE_HOLD -> release(command.getReleaseHold().getHold());
             case RELEASE_ALLOCATIONS ->
@@ -225,7 +255,7 @@ final class NaiveCluster {
                 .toString();
     }
 
-    private String hold(HoldPlan command, String tenant) {
+    private String hold(HoldPlan command, String tenant, String owner) {
         boolean plain = command.getPlan().getGangsList().stream()
                 .allMatch(gang -> !gang.getNominate() && gang.getMove().isEmpty() && gang.getEvictionsCount() == 0);
         List<String> jobs = command.getPlan().getGangsList().stream()
@@ -253,8 +283,48 @@ final class NaiveCluster {
         hold.scheduler = command.getPlan().getScheduler();
         hold.expires = state.timeMillis + command.getTtlMillis();
         hold.gangs = command.getPlan().getGangsList();
+        hold.token = hasLeases ? nextFencingToken() : 0;
+        ownersOfHolds.put(id, owner);
         state.holds.put(id, hold);
         return result + " STANDING";
+    }
+
+    private long nextFencingToken() {
+        fencingToken = Math.max(fencingToken + 1, index);
+        return fencingToken;
+    }
+
+    private String renew(RenewHold command) {
+        NHold hold = state.holds.get(command.getHold());
+        if (command.getTtlMillis() < 1_000) {
+            return "INVALID_ARGUMENT";
+        }
+        if (hold == null) {
+            return "NOT_FOUND";
+        }
+        if (hold.state == HoldState.HOLD_STATE_STANDING && hold.expires <= state.timeMillis) {
+            end(hold, HoldState.HOLD_STATE_EXPIRED);
+        }
+        if (hold.state != HoldState.HOLD_STATE_STANDING) {
+            return "HOLD_OVER";
+        }
+        if (command.getFencingToken() != 0 && command.getFencingToken() != hold.token) {
+            return "STALE_EPOCH";
+        }
+        List<String> conflicts = new ArrayList<>();
+        for (int gang = 0; gang < hold.gangs.size(); gang++) {
+            List<NAllocation> places = held(hold, hold.gangs.get(gang));
+            for (int i = 0; i < places.size(); i++) {
+                if (state.nodes.get(places.get(i).node).drains) {
+                    conflicts.add(gang + "/" + i + " CORDONED");
+                }
+            }
+        }
+        if (conflicts.isEmpty()) {
+            hold.expires = Math.max(hold.expires, state.timeMillis + command.getTtlMillis());
+            hold.token = nextFencingToken();
+        }
+        return "plan [] " + conflicts + " STANDING";
     }
 
     private String confirm(String id, String tenant) {

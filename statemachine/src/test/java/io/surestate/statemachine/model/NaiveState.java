@@ -288,6 +288,7 @@ final class NaiveState {
         HoldState state = HoldState.HOLD_STATE_STANDING;
         long expires;
         long ended;
+        long token;
         /** Job uid and generation and attempt, or a name: as the plan said. */
         List<io.surestate.api.v1.GangPlacement> gangs = List.of();
 
@@ -299,6 +300,7 @@ final class NaiveState {
             copy.state = state;
             copy.expires = expires;
             copy.ended = ended;
+            copy.token = token;
             copy.gangs = gangs;
             return copy;
         }

@@ -13,6 +13,7 @@ import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.ExitCodes;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Hello;
+import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.LeaseEnd;
@@ -52,6 +53,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 
 /** Turns numbers into commands of every kind, most of which fit the present state, some of which do not. */
 final class RandomLedgerCommands {
@@ -86,8 +88,8 @@ final class RandomLedgerCommands {
             case 0, 1 -> request(random, submit(random));
             case 2, 3, 4 -> request(random, commit(plan(state, random, true), tenant(random)));
             case 5, 6 -> request(random, hold(state, random));
-            case 7 -> withHold(state, random, true);
-            case 8 -> withHold(state, random, false);
+            case 7 -> withHold(state, random, hold -> Plans.confirm(hold.getId()));
+            case 8 -> withHold(state, random, hold -> Plans.releaseHold(hold.getId()));
             case 9 ->
                 from(random)
                         .setReleaseAllocations(Plans.release(name(random)).getReleaseAllocations())
@@ -115,6 +117,35 @@ final class RandomLedgerCommands {
                 timeMillis += random.nextInt(3) == 0 ? 3_600_000 : 7_000;
                 yield Commands.tick();
             }
+        };
+    }
+
+    /** Returns a command about holds, their owners and their nodes. The model knows jobs only as the first level has them. */
+    Envelope nextOfLeases(ClusterState state, int number) {
+        Random random = new Random(number);
+        timeMillis += random.nextInt(3_000);
+        return switch (random.nextInt(16)) {
+            case 0, 1, 2, 3, 4, 5 -> request(random, hold(state, random));
+            case 6, 7, 8, 9 ->
+                request(
+                        random,
+                        withHold(
+                                state,
+                                random,
+                                hold -> Plans.renew(
+                                        hold.getId(),
+                                        random.nextInt(60_000),
+                                        random.nextBoolean() ? 0 : hold.getFencingToken() + random.nextInt(2))));
+            case 10 -> withHold(state, random, hold -> Plans.confirm(hold.getId()));
+            case 11 -> withHold(state, random, hold -> Plans.releaseHold(hold.getId()));
+            case 12 ->
+                from(random)
+                        .setPrincipal(random.nextBoolean() ? "rival" : "owner")
+                        .setReleaseAllocations(Plans.release(name(random)).getReleaseAllocations())
+                        .build();
+            case 13 -> cordon(random);
+            case 14 -> again(random);
+            default -> Commands.tick();
         };
     }
 
@@ -319,16 +350,22 @@ final class RandomLedgerCommands {
         Plan plan = plan(state, random, false);
         long ttl = random.nextInt(10) == 0 ? 0 : 1_000 + random.nextInt(60_000);
         return from(random)
+                .setPrincipal(random.nextBoolean() ? "anonymous" : "owner")
                 .setHoldPlan(HoldPlan.newBuilder().setPlan(plan).setTtlMillis(ttl))
                 .build();
     }
 
-    private static Envelope withHold(ClusterState state, Random random, boolean confirms) {
-        List<String> holds = state.holds().stream().map(hold -> hold.getId()).toList();
-        String id = holds.isEmpty() ? "none" : holds.get(random.nextInt(holds.size()));
-        String tenant = state.hold(id).map(hold -> hold.getTenant()).orElse(Commands.TENANT);
-        return (confirms ? Plans.confirm(id) : Plans.releaseHold(id))
-                .toBuilder().setTenant(tenant).build();
+    /** Most of these commands come from the hold's owner. */
+    private static Envelope withHold(ClusterState state, Random random, Function<Hold, Envelope> command) {
+        List<Hold> holds = List.copyOf(state.holds());
+        Hold hold = holds.isEmpty()
+                ? Hold.newBuilder().setId("none").setTenant(Commands.TENANT).build()
+                : holds.get(random.nextInt(holds.size()));
+        return command.apply(hold).toBuilder()
+                .setTenant(hold.getTenant())
+                .setPrincipal(random.nextInt(4) == 0 ? "rival" : hold.getPrincipal())
+                .setAnyOwner(random.nextInt(8) == 0)
+                .build();
     }
 
     private static Optional<Allocation> anyAllocation(ClusterState state, Random random) {

@@ -132,8 +132,9 @@ final class Words {
                             .toList());
         }
         state.holds()
-                .forEach(hold -> words.add("hold " + hold.getId() + " " + state(hold) + " expires "
-                        + hold.getExpiresMillis() + " ended " + hold.getEndedMillis()));
+                .forEach(hold ->
+                        words.add("hold " + hold.getId() + " " + state(hold) + " expires " + hold.getExpiresMillis()
+                                + " ended " + hold.getEndedMillis() + " token " + hold.getFencingToken()));
         state.consumables()
                 .capacity()
                 .named()
@@ -196,7 +197,7 @@ final class Words {
         }
         for (NHold hold : state.holds.values()) {
             words.add("hold " + hold.id + " " + hold.state.name().replace("HOLD_STATE_", "") + " expires "
-                    + hold.expires + " ended " + hold.ended);
+                    + hold.expires + " ended " + hold.ended + " token " + hold.token);
         }
         state.consumables.forEach((thing, amount) -> {
             if (amount > 0) {

@@ -36,6 +36,9 @@ class OutcomeLimitTest {
         RequestDeduplicator requests = new RequestDeduplicator();
         TestCluster.assertRefused(
                 requests.answer(state, submit("careless"), 1).orElseThrow(), ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
+        TestCluster.assertRefused(
+                requests.answer(state, submit("portal:careless:ann"), 1).orElseThrow(),
+                ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
         assertThat(requests.answer(state, submit("colleague"), 1)).isEmpty();
     }
 }

@@ -25,7 +25,7 @@ class AllocationIndexTest {
         nodes.forEach(
                 node -> List.of("1", "2").forEach(id -> entries.add(new AllocationIndex.Entry("gang", node, id))));
         List.of("before", "later").forEach(owner -> entries.add(new AllocationIndex.Entry(owner, "foreign", "1")));
-        AllocationIndex index = new AllocationIndex(TreePSet.from(entries));
+        AllocationIndex index = new AllocationIndex(TreePSet.from(entries), 0);
         Set<String> free = new TreeSet<>();
         List<String> tested = new ArrayList<>();
 

@@ -44,6 +44,7 @@ final class SimClient {
     private static final long EXPIRES_MILLIS = 4_000_000_000_000L;
 
     private final String name;
+    private final String principal;
     private final SimWorld world;
     private final List<Request> requests = new ArrayList<>();
     private String leader = "";
@@ -69,8 +70,9 @@ final class SimClient {
         }
     }
 
-    SimClient(String name, SimWorld world) {
+    SimClient(String name, String principal, SimWorld world) {
         this.name = name;
+        this.principal = principal;
         this.world = world;
     }
 
@@ -151,7 +153,7 @@ final class SimClient {
     private void seal(RequestKey key) {
         world.events().note("seal " + key.getRequestId());
         ask(
-                anonymous(Envelope.newBuilder()
+                withoutId(Envelope.newBuilder()
                         .setSealRequest(SealRequest.newBuilder().setRequestId(key.getRequestId()))),
                 done -> {});
     }
@@ -159,14 +161,14 @@ final class SimClient {
     private void acknowledge(RequestKey key) {
         world.events().note("acknowledge " + key.getRequestId());
         ask(
-                anonymous(Envelope.newBuilder()
+                withoutId(Envelope.newBuilder()
                         .setAcknowledgeRequests(AcknowledgeRequests.newBuilder().addRequestIds(key.getRequestId()))),
                 done -> {});
     }
 
-    private static Envelope anonymous(Envelope.Builder command) {
+    private Envelope withoutId(Envelope.Builder command) {
         return command.setTenant(Authorizer.DEFAULT_TENANT)
-                .setPrincipal(Roles.ANONYMOUS)
+                .setPrincipal(principal)
                 .build();
     }
 
@@ -175,12 +177,12 @@ final class SimClient {
         String tenant = Authorizer.DEFAULT_TENANT;
         return command.setRequest(RequestKey.newBuilder()
                         .setTenant(tenant)
-                        .setPrincipal(Roles.ANONYMOUS)
+                        .setPrincipal(principal)
                         .setRequestId(id))
                 .setFingerprint(ByteString.copyFromUtf8(id))
                 .setExpiresMillis(expiresMillis)
                 .setTenant(tenant)
-                .setPrincipal(Roles.ANONYMOUS)
+                .setPrincipal(principal)
                 .build();
     }
 

@@ -43,5 +43,7 @@ public enum SimFeature {
     /** An elastic gang has a slice in each domain of {@link #IMEX_CHANNELS}, and loses nodes to drains. The wait for a domain is limited. */
     ELASTIC_SLICES,
     /** A second tenant reclaims a changing guarantee for elastic gangs, after a minimum run time. */
-    GUARANTEES
+    GUARANTEES,
+    /** Several principals lease the same few devices, renew their leases, and try to end those of the others. */
+    LEASES
 }

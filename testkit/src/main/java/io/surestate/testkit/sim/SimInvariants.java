@@ -22,6 +22,7 @@ import io.surestate.testkit.check.ElasticRules;
 import io.surestate.testkit.check.EntryRules;
 import io.surestate.testkit.check.GateRules;
 import io.surestate.testkit.check.HoldRules;
+import io.surestate.testkit.check.LeaseRules;
 import io.surestate.testkit.check.LedgerRules;
 import io.surestate.testkit.check.LimitRules;
 import io.surestate.testkit.check.LossRules;
@@ -56,6 +57,7 @@ final class SimInvariants {
     private final ServiceRules services = new ServiceRules();
     private final LossRules losses = new LossRules();
     private final HoldRules holds = new HoldRules();
+    private final LeaseRules leases = new LeaseRules();
     private final ElasticRules elastic;
     private final TreeMap<Long, ClusterState> recent = new TreeMap<>();
     private final Map<String, Long> revisions = new TreeMap<>();
@@ -90,6 +92,14 @@ final class SimInvariants {
         if (!holds && first.isEmpty()) {
             first = Optional.of(new AssertionError(what));
         }
+    }
+
+    LeaseRules leases() {
+        return leases;
+    }
+
+    void leased(LeaseRules.Lease lease) {
+        expectNone(leases.granted(lease, world.events().nowMillis()));
     }
 
     private void expectNone(Optional<String> problem) {
@@ -137,6 +147,7 @@ final class SimInvariants {
         expectNone(holds.add(entry, world.faults().quietMillis() > QUIET_MILLIS));
         expectNone(limits.add(world.oracle().entry(entry.revision()), entry));
         expectNone(elastic.add(world.oracle().entry(entry.revision()), entry));
+        expectNone(leases.add(entry));
         expectNone(gates.add(entry));
         expectNone(losses.add(entry));
         expectNone(services.add(world.oracle().entry(entry.revision()), entry));

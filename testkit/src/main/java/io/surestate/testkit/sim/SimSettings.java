@@ -126,7 +126,7 @@ public record SimSettings(
     }
 
     /** The same cluster and faults, with these features. */
-    SimSettings with(SimFeature... others) {
+    public SimSettings with(SimFeature... others) {
         return copy(
                 faultEveryMillis,
                 lossPerMille,

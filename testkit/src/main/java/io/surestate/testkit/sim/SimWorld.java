@@ -1,5 +1,6 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.api.Roles;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.server.ServerCore;
 import io.surestate.server.api.Authorizer;
@@ -73,7 +74,12 @@ final class SimWorld {
     }
 
     private SimClient client(String name) {
-        SimClient client = new SimClient(name, this);
+        return client(name, Roles.ANONYMOUS);
+    }
+
+    /** Adds a client. */
+    SimClient client(String name, String principal) {
+        SimClient client = new SimClient(name, principal, this);
         clients.add(client);
         return client;
     }

@@ -122,6 +122,9 @@ public final class Simulation {
         if (settings.has(SimFeature.EXTERNAL_LIMITS)) {
             new SimLimits(world).begin();
         }
+        for (int i = 0; settings.has(SimFeature.LEASES) && i < SimLeaseHolder.COUNT; i++) {
+            new SimLeaseHolder(world, "platform" + i).begin();
+        }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
         runUntil(settings.faultMillis());

@@ -21,7 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("safety")
 class RolesTest {
     private static final List<String> ROLES = List.of(
-            "admin", "operator", "scheduler", "user", "member", "viewer", "agent", "server", "login", "metrics");
+            "admin",
+            "operator",
+            "scheduler",
+            "user",
+            "member",
+            "viewer",
+            "agent",
+            "server",
+            "login",
+            "metrics",
+            "portal");
 
     @Test
     void everyRpcAllowsTheRolesThatTheManualStates(@TempDir Path directory) throws IOException {
@@ -31,7 +41,7 @@ class RolesTest {
             Channel anonymous = cluster.channel(server, "");
             List<Channel> callers = ROLES.stream()
                     .map(role -> cluster.channel(
-                            server, "CN=" + role + (role.matches("user|member") ? ",OU=t" : "") + ",O=" + role))
+                            server, "CN=" + role + (role.matches("user|member|portal") ? ",OU=t" : "") + ",O=" + role))
                     .toList();
             StringBuilder table = new StringBuilder(
                     "| RPC | " + String.join(" | ", ROLES) + " |\n" + "|---".repeat(ROLES.size() + 1) + "|\n");

@@ -42,6 +42,7 @@ final class JsonOffer {
             entry("forecast", List.of("")),
             entry("get", List.of("", "tenant x")),
             entry("hold confirm", List.of("x")),
+            entry("hold renew", List.of("x --ttl 1m")),
             entry("hold list", List.of("--all")),
             entry("import slurm", List.of("--conf SLURM --into RULES")),
             entry("job events", List.of("x")),

@@ -29,7 +29,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** An HTTP client for one server of a test cluster. */
-final class Http {
+public final class Http {
     static final Duration PATIENCE = Duration.ofSeconds(90);
 
     final String url;
@@ -37,8 +37,8 @@ final class Http {
     private final Optional<SSLContext> tls;
     private final HttpClient client;
 
-    record Reply(int status, HttpHeaders headers, String body) {
-        JsonNode json(int expected) {
+    public record Reply(int status, HttpHeaders headers, String body) {
+        public JsonNode json(int expected) {
             assertThat(status).as(body).isEqualTo(expected);
             return parse(body);
         }
@@ -52,7 +52,7 @@ final class Http {
     }
 
     /** @param token empty = none */
-    Http(ClusterLayout layout, int server, String token) {
+    public Http(ClusterLayout layout, int server, String token) {
         this(layout, layout.config(server).http(), token);
     }
 
@@ -89,7 +89,7 @@ final class Http {
         }
     }
 
-    Reply get(String path, String... headers) {
+    public Reply get(String path, String... headers) {
         return send("GET", path, new byte[0], headers);
     }
 

@@ -101,7 +101,7 @@ final class Mutants {
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
                         "the lease of a suspected node is renewed ahead of the leader loop",
-                        21,
+                        4,
                         List.of(server(
                                 "subsystem.node.session.LeaseGrants",
                                 "renewableNode(session.hello())",
@@ -171,6 +171,19 @@ final class Mutants {
                                 "ledger.Holds",
                                 "expire(txn, hold);\n            } else {",
                                 ";\n            } else {"))),
+                new Mutant(
+                        "a renewal does not extend the lease",
+                        LeaseTrial.class,
+                        2,
+                        List.of(core("ledger.RenewHoldHandler", ".setExpiresMillis(expires)", ""))),
+                new Mutant(
+                        "another principal releases a lease",
+                        LeaseTrial.class,
+                        1,
+                        List.of(core(
+                                "ledger.LeaseOwners",
+                                "if (command.getAnyOwner() ||",
+                                "if (command.hasReleaseHold() ||"))),
                 new Mutant(
                         "a sealed request takes effect",
                         5,

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Runs one seed and answers with what did not hold; empty = everything did. */
-public final class SeedTrial implements Trial {
+public class SeedTrial implements Trial {
     private static final int LOOKS_MAX = 5;
 
     @Override
@@ -21,7 +21,7 @@ public final class SeedTrial implements Trial {
         try {
             Path directory = MemoryDirectories.create("trial");
             try {
-                Simulation.run(SimSettings.of(seed), directory);
+                Simulation.run(settings(seed), directory);
                 return "";
             } catch (SimulationFailure found) {
                 return String.valueOf(found.getMessage()).lines().findFirst().orElse("failed");
@@ -31,6 +31,10 @@ public final class SeedTrial implements Trial {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    SimSettings settings(long seed) {
+        return SimSettings.of(seed);
     }
 
     /** A store that a simulated crash left open may still remove files of its own; each look is taken anew, a few times. */

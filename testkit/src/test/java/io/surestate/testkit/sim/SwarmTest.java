@@ -179,6 +179,22 @@ class SwarmTest {
         assertThat(seen).contains("min-run-time", "nominated-growth");
     }
 
+    @Test
+    @Tag("simulation")
+    void noDeviceIsUnderTwoLiveLeases() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, Integer.getInteger("leaseSeeds", 8))
+                .mapToObj(seed -> SimSettings.of(seed).with(SimFeature.LEASES, SimFeature.EXTERNAL_LIMITS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen)
+                .contains(
+                        "lease-granted",
+                        "lease-renewed-by-new-leader",
+                        "lease-of-another-ERROR_CODE_PERMISSION_DENIED");
+    }
+
     /** Runs seeds with elastic slices until each of these cases has occurred. */
     private void assertReached(UnaryOperator<SimSettings> variant, String... cases) {
         Set<String> missing = new TreeSet<>(Set.of(cases));

@@ -89,6 +89,7 @@ public final class AuditLog {
         Predicate<AuditRecord> filter = record -> record.getTimeMillis() >= query.getSinceMillis()
                 && record.getTimeMillis() <= query.getUntilMillis()
                 && (query.getPrincipal().isEmpty() || query.getPrincipal().equals(record.getPrincipal()))
+                && (query.getOnBehalfOf().isEmpty() || query.getOnBehalfOf().equals(record.getOnBehalfOf()))
                 && (query.getTenant().isEmpty() || query.getTenant().equals(record.getTenant()))
                 && !(query.getOnlyRefused() && record.getAllowed());
         List<AuditRecord> found = new ArrayList<>();

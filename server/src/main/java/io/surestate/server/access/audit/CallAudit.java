@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.surestate.api.Tokens;
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.AuditRecord;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.ErrorCode;
@@ -28,17 +29,19 @@ public final class CallAudit {
     private final Permission permission;
     private final String action;
     private final String source;
+    private final String person;
     private Identity caller = Identity.getDefaultInstance();
     private @Nullable Message request;
     private boolean recordedElsewhere;
     private boolean admitted;
     private boolean recorded;
 
-    public CallAudit(AuditLog log, Permission permission, String action, String source) {
+    public CallAudit(AuditLog log, Permission permission, String action, String source, String person) {
         this.log = log;
         this.permission = permission;
         this.action = action;
         this.source = source;
+        this.person = person;
     }
 
     /** A forwarded call is recorded by the server that the caller connected to. */
@@ -118,7 +121,8 @@ public final class CallAudit {
     private AuditRecord.Builder describe() {
         RequestSummary summary = request == null ? RequestSummary.NONE : RequestSummary.of(request);
         return AuditRecord.newBuilder()
-                .setPrincipal(caller.getPrincipal())
+                .setPrincipal(Portals.credentialHolder(caller.getPrincipal()))
+                .setOnBehalfOf(person.isEmpty() ? Portals.person(caller.getPrincipal()) : printable(person))
                 .setRole(caller.getRole())
                 .setCredentialId(caller.getCredentialId())
                 .setSource(source)

@@ -51,7 +51,10 @@ public final class AccessControl implements ServerInterceptor {
     private final AuditLog auditLog;
     private final Executor executor;
     private final boolean anonymousHealthChecks;
-    private final Map<GuardedCall<?, ?>, Identity> streams = new ConcurrentHashMap<>();
+    private final PortalIdentities portals = new PortalIdentities();
+    private final Map<GuardedCall<?, ?>, OpenStream> streams = new ConcurrentHashMap<>();
+
+    private record OpenStream(Identity caller, boolean isWatch) {}
 
     /** @param executor starts the calls that had to wait for authentication */
     public AccessControl(
@@ -93,17 +96,23 @@ public final class AccessControl implements ServerInterceptor {
         }
         Credentials credentials = LocalCalls.credentials(call, headers).orElseGet(() -> Credentials.of(call, headers));
         String action = String.valueOf(method.getBareMethodName());
-        CallAudit audit = new CallAudit(auditLog, permission, action, credentials.source());
+        CallAudit audit = new CallAudit(
+                auditLog,
+                permission,
+                action,
+                credentials.source(),
+                credentials.person().orElse(""));
         GuardedCall<Q, R> guarded = new GuardedCall<>(call, audit);
         Context context = Context.current();
         CompletableFuture<Identity> identity = authenticator.identify(credentials, permission);
         identity.thenAcceptAsync(
-                        caller -> {
-                            audit.identified(caller, credentials.forwarded().isPresent());
+                        holder -> {
+                            audit.identified(holder, credentials.forwarded().isPresent());
+                            Identity caller = portals.of(state.get(), holder, credentials.person());
                             Runnable release = admit(caller, permission, action, stream);
                             audit.admitted();
                             if (stream) {
-                                streams.put(guarded, caller);
+                                streams.put(guarded, new OpenStream(caller, action.equals("WatchChanges")));
                             }
                             guarded.start(
                                     outbound -> Contexts.interceptCall(
@@ -136,7 +145,12 @@ public final class AccessControl implements ServerInterceptor {
         if (isPublic(permission)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CallAudit audit = new CallAudit(auditLog, permission, path, credentials.source());
+        CallAudit audit = new CallAudit(
+                auditLog,
+                permission,
+                path,
+                credentials.source(),
+                credentials.person().orElse(""));
         return authenticator
                 .identify(credentials, permission)
                 .thenApply(caller -> {
@@ -187,13 +201,17 @@ public final class AccessControl implements ServerInterceptor {
         authenticator.sampleExpiries(state.get(), samples);
     }
 
-    /** Ends the streams of revoked and expired credentials. To be called several times a second. */
+    /** Ends the streams of revoked and expired credentials, and of portals whose tenants have changed. To be called several times a second. */
     public void poll() {
         limits.forgetIdle();
         commandStreams.forgetIdle();
-        streams.forEach((call, caller) -> {
+        streams.forEach((call, open) -> {
+            Identity caller = open.caller();
             try {
-                authenticator.lapsed(caller).ifPresent(call::abort);
+                authenticator
+                        .lapsed(caller)
+                        .or(() -> portals.outdated(state.get(), caller, open.isWatch()))
+                        .ifPresent(call::abort);
             } catch (RuntimeException failed) {
                 LOG.warn("Could not end a stream of {}", caller.getPrincipal(), failed);
             }

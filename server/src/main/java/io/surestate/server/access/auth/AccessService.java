@@ -72,6 +72,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                             .setCreateToken(CreateToken.newBuilder().setToken(validated(request))),
                     view -> switch (request.getRole()) {
                         case ROLE_METRICS -> Problems.belowLevel(view, FeatureLevels.METRICS_ROLE);
+                        case ROLE_PORTAL -> Problems.belowLevel(view, FeatureLevels.PORTALS);
                         case ROLE_MEMBER -> Problems.belowLevel(view, FeatureLevels.MEMBERS);
                         default -> Optional.empty();
                     },

@@ -73,7 +73,11 @@ final class Authenticator {
                     .thenCompose(caller -> {
                         expiries.presented(
                                 caller, credentials.authorization().isPresent() ? List.of() : credentials.chain());
-                        return confirmingRefusal(() -> tokens.withPolicy(caller));
+                        // A portal's rights follow from the tree of tenants, of which this server may have missed a
+                        // change.
+                        return caller.getRole() == Role.ROLE_PORTAL && !permission.isDiagnostic()
+                                ? freshness.confirm().thenApply(confirmed -> tokens.withPolicy(caller))
+                                : confirmingRefusal(() -> tokens.withPolicy(caller));
                     });
         } catch (Refused refused) {
             return CompletableFuture.failedFuture(refused);

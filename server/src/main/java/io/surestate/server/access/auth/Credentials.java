@@ -1,5 +1,6 @@
 package io.surestate.server.access.auth;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -22,10 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param authorization the header of that name
  * @param chain is the caller's certificate and its intermediates, verified by the TLS handshake
  * @param forwarded the encoded identity that another server vouches for
+ * @param person is whom the caller claims to act for
  * @param source the caller's address
  */
 public record Credentials(
-        Optional<String> authorization, List<X509Certificate> chain, Optional<ByteString> forwarded, String source) {
+        Optional<String> authorization,
+        List<X509Certificate> chain,
+        Optional<ByteString> forwarded,
+        Optional<String> person,
+        String source) {
 
     static Credentials of(ServerCall<?, ?> call, Metadata headers) {
         Optional<String> authorization = Optional.ofNullable(headers.get(Headers.AUTHORIZATION));
@@ -37,7 +43,19 @@ public record Credentials(
                                 .map(Credentials::chainOf)
                                 .orElse(List.of()),
                 Optional.ofNullable(headers.get(Callers.FORWARDED)).map(ByteString::copyFrom),
+                person(headers),
                 source(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+    }
+
+    static Optional<String> person(Metadata headers) {
+        return person(Stream.ofNullable(headers.getAll(Headers.ON_BEHALF_OF))
+                .flatMap(Streams::stream)
+                .toList());
+    }
+
+    /** Joins repeated headers, which makes an invalid name. Otherwise one that a proxy has passed on could replace the portal's own. */
+    public static Optional<String> person(List<String> headers) {
+        return headers.isEmpty() ? Optional.empty() : Optional.of(String.join(",", headers));
     }
 
     public static String source(@Nullable SocketAddress address) {

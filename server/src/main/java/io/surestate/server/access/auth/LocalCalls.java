@@ -26,6 +26,7 @@ public final class LocalCalls {
         headers.put(SOURCE, credentials.source());
         credentials.authorization().ifPresent(value -> headers.put(Headers.AUTHORIZATION, value));
         credentials.chain().forEach(certificate -> headers.put(CERTIFICATE, encode(certificate)));
+        credentials.person().ifPresent(value -> headers.put(Headers.ON_BEHALF_OF, value));
         return headers;
     }
 
@@ -41,6 +42,7 @@ public final class LocalCalls {
                         .map(LocalCalls::decode)
                         .toList(),
                 Optional.empty(),
+                Credentials.person(headers),
                 String.valueOf(headers.get(SOURCE))));
     }
 

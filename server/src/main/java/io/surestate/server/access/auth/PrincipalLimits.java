@@ -1,5 +1,6 @@
 package io.surestate.server.access.auth;
 
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
 import io.surestate.server.error.Refused;
@@ -38,7 +39,7 @@ final class PrincipalLimits {
             return () -> {};
         }
         long now = nanos.getAsLong();
-        String principal = caller.getPrincipal();
+        String principal = Portals.credentialHolder(caller.getPrincipal());
         Usage usage = byPrincipal.computeIfAbsent(principal, key -> {
             Usage fresh = new Usage();
             fresh.paidUntilNanos = now;

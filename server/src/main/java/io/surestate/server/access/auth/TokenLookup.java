@@ -2,7 +2,9 @@ package io.surestate.server.access.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
+import io.surestate.api.access.Portals;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.JobVisibility;
@@ -10,6 +12,7 @@ import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.server.access.login.LoginIdentities;
 import io.surestate.server.api.FormerMembers;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -60,13 +63,14 @@ final class TokenLookup {
 
     /** Adds what the access policy lets a member see. Throws while some server may not know that role. */
     Identity withPolicy(Identity caller) {
-        if (caller.getRole() != Role.ROLE_MEMBER) {
+        if (!new Visibility(caller).isMember()) {
             return caller;
         }
         ClusterState now = state.get();
-        if (now.meta().getFeatureLevel() < FeatureLevels.MEMBERS) {
-            throw Authenticator.refusal(
-                    "role: member (expected: a cluster at feature level " + FeatureLevels.MEMBERS + " for it)");
+        int level = caller.getRole() == Role.ROLE_PORTAL ? FeatureLevels.PORTALS : FeatureLevels.MEMBERS;
+        if (now.meta().getFeatureLevel() < level) {
+            throw Authenticator.refusal("role: " + Roles.name(caller.getRole())
+                    + " (expected: a cluster at feature level " + level + " for it)");
         }
         JobVisibility configured = FormerMembers.includes(caller)
                 ? JobVisibility.JOB_VISIBILITY_OWN
@@ -79,8 +83,14 @@ final class TokenLookup {
                 .build();
     }
 
+    /** A person at a portal is disabled with the portal, and with the user of the same name. */
     boolean isDisabled(Identity caller) {
-        return ResourceKinds.USER.of(state.get(), caller.getPrincipal()).getDisabled();
+        String principal = caller.getPrincipal();
+        return isDisabled(Portals.credentialHolder(principal)) || isDisabled(Portals.person(principal));
+    }
+
+    private boolean isDisabled(String user) {
+        return ResourceKinds.USER.of(state.get(), user).getDisabled();
     }
 
     /** The principal of a live job; empty for any other uid. */

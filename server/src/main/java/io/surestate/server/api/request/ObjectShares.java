@@ -3,6 +3,7 @@ package io.surestate.server.api.request;
 import com.google.protobuf.MessageLite;
 import io.surestate.api.Roles;
 import io.surestate.api.Services;
+import io.surestate.api.access.Portals;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.SecretLimits;
 import io.surestate.api.limits.ServiceLimits;
@@ -91,7 +92,8 @@ public final class ObjectShares {
     static long resourceBytes(ClusterState state, String principal) {
         return Stream.<MessageLite>concat(
                         ResourceKinds.SECRET.in(state).values().stream()
-                                .filter(secret -> secret.getUpdatedBy().equals(principal)),
+                                .filter(secret -> Portals.credentialHolder(secret.getUpdatedBy())
+                                        .equals(principal)),
                         ResourceKinds.SERVICE.in(state).values().stream()
                                 .filter(service -> service.getPrincipal().equals(principal)))
                 .mapToLong(HeapSize::ofEntity)
@@ -121,8 +123,11 @@ public final class ObjectShares {
         }
 
         private Optional<Refused> refusal(String what, int limit, String principal, Collection<T> stored, int more) {
-            LongSupplier own =
-                    () -> stored.stream().map(owner).filter(principal::equals).count();
+            LongSupplier own = () -> stored.stream()
+                    .map(owner)
+                    .map(Portals::credentialHolder)
+                    .filter(Portals.credentialHolder(principal)::equals)
+                    .count();
             return new Share(what, limit, ErrorCode.ERROR_CODE_ILLEGAL_STATE)
                     .refusal(meta, principal, stored.size(), own, more);
         }

@@ -1,9 +1,9 @@
 package io.surestate.server.api.request;
 
 import io.surestate.api.Roles;
+import io.surestate.api.access.Portals;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.Envelope;
@@ -212,7 +212,7 @@ public final class StateMemoryLimit {
 
     /** A job counts for its owner, also where the leader or a colleague adds it. */
     private static String owner(Envelope command) {
-        return addedJob(command).map(Job::getPrincipal).orElse(command.getPrincipal());
+        return Portals.credentialHolder(addedJob(command).map(Job::getPrincipal).orElse(command.getPrincipal()));
     }
 
     private static Footprint footprint(Envelope command) {
@@ -253,9 +253,10 @@ public final class StateMemoryLimit {
     }
 
     private static long growth(Plan plan) {
-        return HeapSize.ofAllocations(plan.getGangsList().stream()
-                .mapToLong(GangPlacement::getPlacementsCount)
-                .sum());
+        long common = HeapSize.ofAllocations(1) + HeapSize.ofLabels(plan.getLabelsList());
+        return plan.getGangsList().stream()
+                .mapToLong(gang -> gang.getPlacementsCount() * (common + HeapSize.ofLabels(gang.getLabelsList())))
+                .sum();
     }
 
     private static String size(long bytes) {

@@ -26,6 +26,8 @@ final class WindowStarts {
             command.getHoldPlanBuilder().addAllWindowStarts(of(state, window -> touches(plan, window), now));
         } else if (command.hasConfirmHold()) {
             command.getConfirmHoldBuilder().addAllWindowStarts(of(state, any -> true, now));
+        } else if (command.hasRenewHold()) {
+            command.getRenewHoldBuilder().addAllWindowStarts(of(state, any -> true, now));
         }
     }
 

@@ -200,6 +200,7 @@ public final class GroupCommit {
                     COUNT_HISTORY,
                     PUT_USAGE_SUMS,
                     PUT_LOSS_SUMS,
+                    RENEW_HOLD,
                     RELEASE_HOLD,
                     RELEASE_ALLOCATIONS,
                     FENCE_NODE,

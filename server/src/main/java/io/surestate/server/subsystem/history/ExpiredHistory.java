@@ -130,6 +130,10 @@ final class ExpiredHistory {
 
     /** Deletion waits for the sums, so that it does not take newer records instead. */
     private static boolean isUnsummed(ClusterMeta meta, HistoryRecord record) {
+        if (!record.isJob() && !isCapacity(record)) {
+            return meta.getFeatureLevel() >= FeatureLevels.LEASES
+                    && record.position().compareTo(meta.getHistoryMarks().getNamedSummed()) > 0;
+        }
         return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
                 && record.lastRelease().compareTo(meta.getHistoryMarks().getSummed()) > 0;
     }
@@ -143,7 +147,11 @@ final class ExpiredHistory {
 
     private static boolean isUnsummedCapacity(ClusterMeta meta, HistoryRecord record) {
         return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
-                && record.rows().stream().anyMatch(key -> key.startsWith(HistoryRows.capacityChanges()))
+                && isCapacity(record)
                 && record.endedMillis() >= meta.getHistoryMarks().getCapacitySummedMillis();
+    }
+
+    private static boolean isCapacity(HistoryRecord record) {
+        return record.rows().stream().anyMatch(key -> key.startsWith(HistoryRows.capacityChanges()));
     }
 }

@@ -112,7 +112,7 @@ final class JobPage {
     /** Returns terms of which each job that the caller may see has one, or none if it may see all. */
     private List<JobTerm> visibleTerms() {
         List<JobTerm> terms = new ArrayList<>();
-        if (!visibility.showsAllOwners()) {
+        if (!visibility.showsAllOwners() && !visibility.isWholePortal()) {
             terms.add(new JobTerm(JobTerm.Field.OWNER, visibility.caller().getPrincipal()));
         } else if (!visibility.showsAllTenants()) {
             terms.add(new JobTerm(JobTerm.Field.OWNER, visibility.caller().getPrincipal()));

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Validates a job's labels and annotations, and sorts them by key. */
-final class LabelAdmission {
+/** Validates labels and a job's annotations, and sorts them by key. */
+public final class LabelAdmission {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,252}");
     private static final Pattern LABEL_VALUE = Pattern.compile("[^\\p{Cc}\\p{Cf}\\p{Cs}]{0,253}");
 
     private LabelAdmission() {}
 
-    static Collection<Label> labels(List<Label> requested) {
+    public static Collection<Label> labels(List<Label> requested) {
         Collection<Label> sorted = sorted("labels", requested);
         for (Label label : sorted) {
             if (!LABEL_VALUE.matcher(label.getValue()).matches()) {

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.ledger;
 
+import io.surestate.api.LabelSelector;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationFilter;
@@ -8,10 +9,12 @@ import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.ListAllocationsResponse;
 import io.surestate.api.v1.ListHistoryRequest;
 import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListHoldsRequest;
 import io.surestate.api.v1.ListHoldsResponse;
 import io.surestate.api.v1.PageInfo;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
+import io.surestate.server.api.Visibility;
 import io.surestate.statemachine.history.HistoryReader;
 import io.surestate.statemachine.ledger.CapacityChanges;
 import io.surestate.statemachine.state.ClusterState;
@@ -33,7 +36,8 @@ final class LedgerLists {
     }
 
     /** Keys of pages are {@code node/allocation}. */
-    ListAllocationsResponse allocations(AllocationFilter filter, Pages.Start start) {
+    ListAllocationsResponse allocations(AllocationFilter filter, Visibility visibility, Pages.Start start) {
+        LabelSelector labels = LabelSelector.of(filter.getLabelSelectorList());
         ListAllocationsResponse.Builder reply =
                 ListAllocationsResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);
@@ -41,7 +45,10 @@ final class LedgerLists {
         String last = "";
         for (NodeEntry entry : (Iterable<NodeEntry>) nodes(filter, start)::iterator) {
             for (Allocation allocation : entry.allocations()) {
-                if (shownBefore(start.afterKey(), allocation) || !passes(filter, allocation)) {
+                if (shownBefore(start.afterKey(), allocation)
+                        || !passes(filter, allocation)
+                        || !labels.matchesLabels(allocation.getLabelsList())
+                        || !visibility.showsTenant(allocation.getTenant())) {
                     continue;
                 }
                 if (fill.full()) {
@@ -77,19 +84,26 @@ final class LedgerLists {
 
     private static boolean passes(AllocationFilter filter, Allocation allocation) {
         return (filter.getTenant().isEmpty() || filter.getTenant().equals(allocation.getTenant()))
+                && (filter.getOwner().isEmpty() || filter.getOwner().equals(allocation.getPrincipal()))
                 && (filter.getStatesCount() == 0 || filter.getStatesList().contains(allocation.getState()))
                 && (filter.getJobUid().isEmpty()
                         || filter.getJobUid().equals(allocation.getTask().getJobUid()));
     }
 
+    private static boolean passes(ListHoldsRequest request, Hold hold) {
+        return (request.getTenant().isEmpty() || request.getTenant().equals(hold.getTenant()))
+                && (request.getOwner().isEmpty() || request.getOwner().equals(hold.getPrincipal()));
+    }
+
     /** Keys of pages are ids of holds. */
-    ListHoldsResponse holds(String tenant, Pages.Start start) {
+    ListHoldsResponse holds(ListHoldsRequest request, Pages.Start start) {
+        LabelSelector labels = LabelSelector.of(request.getLabelSelectorList());
         ListHoldsResponse.Builder reply =
                 ListHoldsResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);
         String last = "";
         for (Hold hold : start.view().state().holdTable().holdsAfter(start.afterKey())) {
-            if (!tenant.isEmpty() && !tenant.equals(hold.getTenant())) {
+            if (!passes(request, hold) || !labels.matchesLabels(hold.getLabelsList())) {
                 continue;
             }
             if (fill.full()) {
@@ -104,7 +118,7 @@ final class LedgerLists {
     }
 
     /** Page keys are allocation ids, so all changes of an allocation are on one page. */
-    ListHistoryResponse history(ListHistoryRequest request, String tenant, Pages.Start start) {
+    ListHistoryResponse history(ListHistoryRequest request, String tenant, Visibility visibility, Pages.Start start) {
         ListHistoryResponse.Builder reply = ListHistoryResponse.newBuilder().setRevision(start.revision());
         if (start.last().getContinued()) {
             reply.setPage(start.last());
@@ -125,9 +139,9 @@ final class LedgerLists {
                     return reply.setPage(pages.endingAt(start, last)).build();
                 }
                 List<Allocation> changes = history.changesOf(id, CHANGES_MAX);
-                boolean visible = tenant.isEmpty()
-                        || changes.stream()
-                                .allMatch(change -> change.getTenant().equals(tenant));
+                boolean visible = changes.stream()
+                        .map(Allocation::getTenant)
+                        .allMatch(own -> (tenant.isEmpty() || own.equals(tenant)) && visibility.showsTenant(own));
                 if (visible && meant(request, changes)) {
                     reply.addAllChanges(changes);
                     changes.forEach(change -> reply.addJobNames(names.of(change)));

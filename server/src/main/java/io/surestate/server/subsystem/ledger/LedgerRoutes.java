@@ -16,7 +16,13 @@ final class LedgerRoutes {
     static List<Route<?, ?>> all() {
         return List.of(
                 new Route<>("GET /v1/allocations", LedgerGrpc.getListAllocationsMethod(), "List allocations")
-                        .bind("filter.tenant", "filter.node", "filter.job_uid", "filter.states")
+                        .bind(
+                                "filter.tenant",
+                                "filter.node",
+                                "filter.job_uid",
+                                "filter.states",
+                                "filter.owner",
+                                "filter.label_selector")
                         .returns(AllocationsPage.getDescriptor(), Representations::allocations),
                 new Route<>(
                                 "POST /v1/allocations:release",
@@ -38,7 +44,7 @@ final class LedgerRoutes {
                         .variant("ListDeviceHistory", ListHistoryRequest.getDefaultInstance()),
                 new Route<>("POST /v1/plans", LedgerGrpc.getCommitPlanMethod(), "Commit a plan").takes(Route.Body.PLAN),
                 new Route<>("GET /v1/holds", LedgerGrpc.getListHoldsMethod(), "List holds")
-                        .bind("tenant")
+                        .bind("tenant", "owner", "label_selector")
                         .returns(HoldsPage.getDescriptor(), Representations::holds),
                 new Route<>("POST /v1/holds", LedgerGrpc.getHoldPlanMethod(), "Reserve a plan for a time")
                         .bind("ttl=ttl_millis")
@@ -46,6 +52,8 @@ final class LedgerRoutes {
                         .creates(Representations::location),
                 new Route<>("POST /v1/holds/{id}:confirm", LedgerGrpc.getConfirmHoldMethod(), "Confirm a hold")
                         .bind("id=hold"),
+                new Route<>("POST /v1/holds/{id}:renew", LedgerGrpc.getRenewHoldMethod(), "Renew a hold")
+                        .bind("id=hold", "ttl=ttl_millis", "fencing_token"),
                 new Route<>("DELETE /v1/holds/{id}", LedgerGrpc.getReleaseHoldMethod(), "Release a hold")
                         .bind("id=hold"));
     }

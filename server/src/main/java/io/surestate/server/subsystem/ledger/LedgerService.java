@@ -1,7 +1,9 @@
 package io.surestate.server.subsystem.ledger;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
+import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
@@ -25,21 +27,33 @@ import io.surestate.api.v1.ReleaseAllocationsRequest;
 import io.surestate.api.v1.ReleaseAllocationsResponse;
 import io.surestate.api.v1.ReleaseHoldRequest;
 import io.surestate.api.v1.ReleaseHoldResponse;
+import io.surestate.api.v1.RenewHoldRequest;
+import io.surestate.api.v1.RenewHoldResponse;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.Role;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.ConfirmHold;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.HoldPlan;
+import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ReleaseAllocations;
 import io.surestate.log.v1.ReleaseHold;
+import io.surestate.log.v1.RenewHold;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.Mutations;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.ledger.LeaseOwners;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,12 +62,14 @@ import java.util.function.Function;
 /** The Ledger gRPC service: plans, holds, releases and allocation history. */
 public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     private final Mutations mutations;
+
     private final Pages pages;
     private final ReadPool pool;
     private final LedgerLists lists;
 
     public LedgerService(Mutations mutations, ApiContext api) {
         this.mutations = mutations;
+
         this.pages = api.pages();
         this.pool = api.pool();
         this.lists = new LedgerLists(pages);
@@ -63,8 +79,8 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void commitPlan(CommitPlanRequest request, StreamObserver<CommitPlanResponse> caller) {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            Plan plan = PlanAdmission.admit(request.getPlan());
-            return mutations.submit(new Mutations.Mutation<>(
+            Plan plan = PlanAdmission.admitWithoutEpochs(request.getPlan());
+            return mutations.submit(mutation(
                     LedgerGrpc.getCommitPlanMethod(),
                     request,
                     tenant,
@@ -79,8 +95,8 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.duration(
                     "ttl", request.getTtlMillis(), LedgerLimits.HOLD_TTL_MILLIS_MIN, LedgerLimits.HOLD_TTL_MILLIS_MAX);
-            Plan plan = PlanAdmission.admit(request.getPlan());
-            return mutations.submit(new Mutations.Mutation<>(
+            Plan plan = PlanAdmission.admitWithoutEpochs(request.getPlan());
+            return mutations.submit(mutation(
                     LedgerGrpc.getHoldPlanMethod(),
                     request,
                     tenant,
@@ -97,7 +113,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
             return submitForOwner(
                     request.getHeader(),
                     state -> state.hold(request.getHold()).map(Hold::getTenant),
-                    new Mutations.Mutation<>(
+                    mutation(
                             LedgerGrpc.getConfirmHoldMethod(),
                             request,
                             tenant,
@@ -108,13 +124,36 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     }
 
     @Override
+    public void renewHold(RenewHoldRequest request, StreamObserver<RenewHoldResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            Problems.duration(
+                    "ttl", request.getTtlMillis(), LedgerLimits.HOLD_TTL_MILLIS_MIN, LedgerLimits.HOLD_TTL_MILLIS_MAX);
+            Problems.range("fencingToken", request.getFencingToken(), 0, Long.MAX_VALUE);
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> state.hold(request.getHold()).map(Hold::getTenant),
+                    mutation(
+                            LedgerGrpc.getRenewHoldMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setRenewHold(RenewHold.newBuilder()
+                                            .setHold(id("hold", request.getHold()))
+                                            .setTtlMillis(request.getTtlMillis())
+                                            .setFencingToken(request.getFencingToken())),
+                            PlanReplies::renewed));
+        });
+    }
+
+    @Override
     public void releaseHold(ReleaseHoldRequest request, StreamObserver<ReleaseHoldResponse> caller) {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return submitForOwner(
                     request.getHeader(),
                     state -> state.hold(request.getHold()).map(Hold::getTenant),
-                    new Mutations.Mutation<>(
+                    mutation(
                             LedgerGrpc.getReleaseHoldMethod(),
                             request,
                             tenant,
@@ -136,7 +175,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
             return submitForOwner(
                     request.getHeader(),
                     state -> request.getName().isEmpty() ? owner(state, request) : Optional.of(tenant),
-                    new Mutations.Mutation<>(
+                    mutation(
                             LedgerGrpc.getReleaseAllocationsMethod(),
                             request,
                             tenant,
@@ -149,6 +188,41 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                                     .setReleased(done.outcome().getReleased().getCount())
                                     .build()));
         });
+    }
+
+    private static <Q extends Message, R> Mutations.Mutation<Q, R> mutation(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            String tenant,
+            Envelope.Builder command,
+            Function<CommandOutcome, R> reply) {
+        command.setAnyOwner(Callers.current().getRole() == Role.ROLE_ADMIN);
+        Plan plan = command.hasHoldPlan()
+                ? command.getHoldPlan().getPlan()
+                : command.getCommitPlan().getPlan();
+        return new Mutations.Mutation<>(
+                method,
+                request,
+                tenant,
+                command,
+                view -> PlanAdmission.epochRefusal(view.state(), plan).or(() -> refusalBelowLevel(view, command)),
+                reply);
+    }
+
+    /** Below the level of leases, apply does not look at owners, and some server may know neither renewals nor labels. */
+    static Optional<Refused> refusalBelowLevel(StateView view, Envelope.Builder proposed) {
+        if (view.state().meta().getFeatureLevel() >= FeatureLevels.LEASES) {
+            return Optional.empty();
+        }
+        Envelope command = proposed.build();
+        if (command.hasRenewHold()
+                || PlanLabels.areIn(command.getCommitPlan().getPlan())
+                || PlanLabels.areIn(command.getHoldPlan().getPlan())) {
+            return Problems.belowLevel(view, FeatureLevels.LEASES);
+        }
+        return LeaseOwners.refusal(view.state(), command)
+                .map(Outcome::getRejected)
+                .map(denied -> Refused.of(denied.getCode(), denied.getMessage()));
     }
 
     /** Acts for the tenant that owns what the request names by id, if the caller may act on any and has named none. */
@@ -191,6 +265,8 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                 caller,
                 () -> {
                     Authorizer.queueFilter(request.getFilter().getTenant());
+                    Problems.require(LabelSelector.problem(
+                            "filter.labelSelector", request.getFilter().getLabelSelectorList()));
                     return pages.start(request.getRead(), request.getPage());
                 },
                 start -> pool.submit("allocations", () -> {
@@ -200,6 +276,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                                     .setTenant(Authorizer.queueFilter(filter.getTenant()))
                                     .setJobUid(JobScope.uid(start.view(), filter.getJobUid()))
                                     .build(),
+                            Visibility.current(),
                             start);
                 }));
     }
@@ -208,7 +285,10 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void listHolds(ListHoldsRequest request, StreamObserver<ListHoldsResponse> caller) {
         Replies.read(caller, () -> {
             String tenant = Authorizer.tenantFilter(request.getTenant());
-            return pages.start(request.getRead(), request.getPage()).thenApply(start -> lists.holds(tenant, start));
+            Problems.require(LabelSelector.problem("labelSelector", request.getLabelSelectorList()));
+            return pages.start(request.getRead(), request.getPage())
+                    .thenApply(start ->
+                            lists.holds(request.toBuilder().setTenant(tenant).build(), start));
         });
     }
 
@@ -236,6 +316,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                                                 .build()
                                         : request,
                                 Authorizer.queueFilter(""),
+                                Visibility.current(),
                                 start)));
     }
 

@@ -20,9 +20,11 @@ import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.StorageShare;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.value.Amounts;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -34,6 +36,32 @@ final class PlanAdmission {
     private PlanAdmission() {}
 
     static Plan admit(Plan request) {
+        return admit(request, 1);
+    }
+
+    /** Leaves placements with the node epoch 0 to {@link #epochRefusal}. */
+    static Plan admitWithoutEpochs(Plan request) {
+        return admit(request, 0);
+    }
+
+    /** Refuses the epoch 0, unless the node shows it because no agent has registered. The ledger then says what is wrong with that node. */
+    static Optional<Refused> epochRefusal(ClusterState state, Plan plan) {
+        for (int gang = 0; gang < plan.getGangsCount(); gang++) {
+            List<Placement> placements = plan.getGangs(gang).getPlacementsList();
+            for (int i = 0; i < placements.size(); i++) {
+                if (placements.get(i).getNodeEpoch() == 0
+                        && state.node(placements.get(i).getNode())
+                                .filter(entry -> !entry.registered())
+                                .isEmpty()) {
+                    return Optional.of(Problems.invalid("plan.gangs[" + gang + "].placements[" + i
+                            + "].nodeEpoch: 0 (expected: the epoch in the status of a registered node)"));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Plan admit(Plan request, long epochMin) {
         String scheduler = request.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : request.getScheduler();
         Problems.require(Names.subdomainProblem("plan.scheduler", scheduler));
         Problems.range("plan.seenRevision", request.getSeenRevision(), 0, Long.MAX_VALUE);
@@ -45,9 +73,9 @@ final class PlanAdmission {
         count("plan evictions", request, GangPlacement::getEvictionsCount);
         Plan.Builder plan = request.toBuilder().setScheduler(scheduler).clearGangs();
         for (int i = 0; i < request.getGangsCount(); i++) {
-            plan.addGangs(gang("plan.gangs[" + i + "]", request.getGangs(i)));
+            plan.addGangs(gang("plan.gangs[" + i + "]", request.getGangs(i), epochMin));
         }
-        return plan.build();
+        return PlanLabels.admit(plan.build());
     }
 
     private static void count(String what, Plan plan, Function<GangPlacement, Integer> each) {
@@ -59,7 +87,7 @@ final class PlanAdmission {
         }
     }
 
-    private static GangPlacement gang(String at, GangPlacement request) {
+    private static GangPlacement gang(String at, GangPlacement request, long epochMin) {
         if (request.getPlacementsCount() + request.getEvictionsCount() == 0) {
             throw Problems.invalid(at + ": empty (expected: placements or evictions)");
         }
@@ -83,7 +111,7 @@ final class PlanAdmission {
         }
         GangPlacement.Builder gang = request.toBuilder().clearPlacements();
         for (int i = 0; i < request.getPlacementsCount(); i++) {
-            gang.addPlacements(placement(at + ".placements[" + i + "]", request.getPlacements(i), named));
+            gang.addPlacements(placement(at + ".placements[" + i + "]", request.getPlacements(i), named, epochMin));
         }
         return gang.build();
     }
@@ -99,9 +127,9 @@ final class PlanAdmission {
         Problems.range(at + ".epoch", request.getEpoch(), 1, Long.MAX_VALUE);
     }
 
-    private static Placement placement(String at, Placement request, boolean named) {
+    private static Placement placement(String at, Placement request, boolean named, long epochMin) {
         Problems.require(Names.subdomainProblem(at + ".node", request.getNode()));
-        Problems.range(at + ".nodeEpoch", request.getNodeEpoch(), 1, Long.MAX_VALUE);
+        Problems.range(at + ".nodeEpoch", request.getNodeEpoch(), epochMin, Long.MAX_VALUE);
         if (named && (!request.getGroup().isEmpty() || request.getIndex() != 0)) {
             throw Problems.invalid(at + ".group: set (expected: empty, with index 0, in a gang that has a name)");
         }

@@ -4,11 +4,13 @@ import io.surestate.api.v1.AllocationRef;
 import io.surestate.api.v1.CommitPlanResponse;
 import io.surestate.api.v1.CommittedGang;
 import io.surestate.api.v1.ConfirmHoldResponse;
+import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.HoldPlanResponse;
 import io.surestate.api.v1.PlacedGang;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanResult;
+import io.surestate.api.v1.RenewHoldResponse;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.statemachine.state.value.Ids;
 import java.util.List;
@@ -44,6 +46,19 @@ final class PlanReplies {
                 .setRevision(revision(done))
                 .setHold(result.getHold())
                 .addAllConflicts(result.getConflictsList())
+                .build();
+    }
+
+    static RenewHoldResponse renewed(CommandOutcome done) {
+        PlanResult result = done.outcome().getPlan();
+        // The outcome of a large hold has a note that it was cut, which is no conflict.
+        boolean renewed = result.getConflictsList().stream()
+                .allMatch(conflict -> conflict.getKind() == ConflictKind.CONFLICT_KIND_UNSPECIFIED);
+        return RenewHoldResponse.newBuilder()
+                .setRevision(revision(done))
+                .setHold(result.getHold())
+                .setRenewed(renewed)
+                .addAllConflicts(renewed ? List.of() : result.getConflictsList())
                 .build();
     }
 

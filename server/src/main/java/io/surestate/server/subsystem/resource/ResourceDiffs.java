@@ -40,7 +40,8 @@ final class ResourceDiffs {
                         new Caller(
                                 "",
                                 Callers.current().getPrincipal(),
-                                Visibility.current().isMember()),
+                                Visibility.current().isMember(),
+                                false),
                         PutResources.newBuilder().addAllResources(admitted).build());
         if (outcome.hasRejected()) {
             throw Refused.of(

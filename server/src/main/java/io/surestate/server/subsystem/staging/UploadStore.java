@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.surestate.api.Checksums;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
+import io.surestate.api.access.Portals;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.UploadPart;
@@ -105,7 +106,8 @@ final class UploadStore {
 
     private void requireSpace(String tenant, String principal, long growth) throws IOException {
         long total = used().values().stream().mapToLong(Long::longValue).sum();
-        Predicate<Written> own = upload -> upload.principal().equals(principal);
+        Predicate<Written> own =
+                upload -> Portals.credentialHolder(upload.principal()).equals(Portals.credentialHolder(principal));
         LongSupplier ownInTenant =
                 () -> writtenBytes(own.and(upload -> upload.tenant().equals(tenant)));
         if (!SharedLimit.above(tenantBytesMax).admits(used().getOrDefault(tenant, 0L), ownInTenant, growth)) {

@@ -26,11 +26,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Finds what the allocations of tasks have held and used. It reads the store, so it is not for the leader loop. Not thread-safe. */
+/** Finds what allocations have held and used. It reads the store, so it is not for the leader loop. Not thread-safe. */
 public final class AllocationUsages {
     /** Only this much of an allocation counts, so that a clock that was decades off cannot fill the sums. */
     static final long HELD_MILLIS_MAX = Duration.ofDays(3 * 366).toMillis();
@@ -60,18 +61,34 @@ public final class AllocationUsages {
 
     /** Returns a contribution for each model of the allocation's devices, the first with its cores. */
     public List<Contribution> of(String id) {
-        return ofChanges(view.history().changesOf(id, CHANGES_MAX));
+        return of(id, Set.of(UsageAccount.USAGE_ACCOUNT_JOBS));
     }
 
-    List<Contribution> ofLive(Allocation allocation) {
+    /** Returns the contributions to some accounts. The allocation of a task counts for the leases while a hold keeps it. */
+    List<Contribution> of(String id, Set<UsageAccount> accounts) {
+        return ofChanges(view.history().changesOf(id, CHANGES_MAX), accounts);
+    }
+
+    List<Contribution> ofLive(Allocation allocation, Set<UsageAccount> accounts) {
         return allocation.getRevision() == allocation.getEpoch()
-                ? ofChanges(List.of(allocation))
-                : of(allocation.getId());
+                ? ofChanges(List.of(allocation), accounts)
+                : of(allocation.getId(), accounts);
     }
 
-    private List<Contribution> ofChanges(List<Allocation> changes) {
+    private List<Contribution> ofChanges(List<Allocation> changes, Set<UsageAccount> accounts) {
+        List<Contribution> parts = new ArrayList<>();
+        if (accounts.contains(UsageAccount.USAGE_ACCOUNT_JOBS)) {
+            parts.addAll(ofTask(changes));
+        }
+        if (accounts.contains(UsageAccount.USAGE_ACCOUNT_LEASES)) {
+            parts.addAll(ofLease(changes));
+        }
+        return parts;
+    }
+
+    private List<Contribution> ofTask(List<Allocation> changes) {
         Allocation first = changes.stream()
-                .filter(change -> TaskReports.mayRun(change) || AllocationStates.isSpare(change))
+                .filter(change -> change.hasTask() && (TaskReports.mayRun(change) || AllocationStates.isSpare(change)))
                 .findFirst()
                 .orElse(null);
         if (first == null) {
@@ -80,22 +97,60 @@ public final class AllocationUsages {
         Allocation last = changes.get(changes.size() - 1);
         boolean released = last.getState() == AllocationState.ALLOCATION_STATE_RELEASED;
         TaskUsage used = totals(last, released);
-        long to = released ? last.getChangedMillis() : nowMillis;
-        long clusterTo = released
+        HeldTime time = heldTime(first, last, released, used);
+        return time.millis() == 0
+                ? List.of()
+                : time.spread(byModel(UsageAccount.USAGE_ACCOUNT_JOBS, keyOf(last), last, used, time.millis()));
+    }
+
+    private List<Contribution> ofLease(List<Allocation> changes) {
+        Allocation first =
+                changes.stream().filter(AllocationUsages::isLeased).findFirst().orElse(null);
+        if (first == null) {
+            return List.of();
+        }
+        Optional<Allocation> end = changes.stream()
+                .dropWhile(change -> !isLeased(change))
+                .filter(change -> !isLeased(change))
+                .findFirst();
+        HeldTime time = heldTime(first, end.orElse(first), end.isPresent(), TaskUsage.getDefaultInstance());
+        UsageKey key = UsageKey.newBuilder()
+                .setTenant(first.getTenant())
+                .setUser(first.getPrincipal())
+                .build();
+        return time.millis() == 0
+                ? List.of()
+                : time.spread(byModel(
+                        UsageAccount.USAGE_ACCOUNT_LEASES, key, first, TaskUsage.getDefaultInstance(), time.millis()));
+    }
+
+    private static boolean isLeased(Allocation change) {
+        return switch (change.getState()) {
+            case ALLOCATION_STATE_HELD -> !change.getHold().isEmpty();
+            case ALLOCATION_STATE_BOUND, ALLOCATION_STATE_RELEASING -> !change.hasTask();
+            default -> false;
+        };
+    }
+
+    /** Returns the time from the first change to the last, or to the present if that has not ended it. */
+    private HeldTime heldTime(Allocation first, Allocation last, boolean ended, TaskUsage used) {
+        long to = ended ? last.getChangedMillis() : nowMillis;
+        long clusterTo = ended
                 ? last.getChangedClusterMillis()
                 : nowMillis - view.state().meta().getWallOffsetMillis();
         HeldTime time = new HeldTime(first, used.getMeasuredMillis());
         for (RestorePoint restore : view.state().meta().getHistoryMarks().getRestoresList()) {
             if (first.getRevision() < restore.getRevision()
-                    && (!released || last.getRevision() >= restore.getRevision())) {
+                    && (!ended || last.getRevision() >= restore.getRevision())) {
                 time.interrupt(restore);
             }
         }
         time.end(to, clusterTo);
-        return time.millis() == 0 ? List.of() : time.spread(byModel(last, used, time.millis()));
+        return time;
     }
 
-    private List<Contribution> byModel(Allocation allocation, TaskUsage used, long millis) {
+    private List<Contribution> byModel(
+            UsageAccount account, UsageKey key, Allocation allocation, TaskUsage used, long millis) {
         long cores = allocation.getClaim().getCoresList().stream()
                 .mapToLong(CoreShare::getMilli)
                 .sum();
@@ -107,19 +162,14 @@ public final class AllocationUsages {
                 .setCpuMillisHeld(Math.round(cores / MILLI * millis))
                 .setCpuMillisUsed(used.getCpuMillis())
                 .setCpuEnergyJoules(used.getCpuEnergyJoules());
-        UsageKey key = keyOf(allocation);
+
         List<Contribution> parts = new ArrayList<>();
         models.forEach((model, milli) -> {
             amounts.setDeviceMillisHeld(Math.round(milli / MILLI * millis))
                     .setDeviceMillisMeasured(Math.round(milli / MILLI * measured))
                     .setDeviceMillisUsed(Math.round(milli / MILLI * measured * used.getDeviceUseMilli() / MILLI))
                     .setEnergyJoules(Math.round(milli / allDevices * used.getEnergyJoules()));
-            parts.add(new Contribution(
-                    UsageAccount.USAGE_ACCOUNT_JOBS,
-                    key.toBuilder().setModel(model).build(),
-                    0,
-                    millis,
-                    amounts.build()));
+            parts.add(new Contribution(account, key.toBuilder().setModel(model).build(), 0, millis, amounts.build()));
             amounts.clear();
         });
         return parts;

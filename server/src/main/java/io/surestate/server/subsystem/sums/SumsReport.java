@@ -14,6 +14,8 @@ import io.surestate.statemachine.row.IndexRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,6 +31,8 @@ final class SumsReport {
     private final long nowMillis;
     private final AllocationUsages usages;
     private final UsageGroups groups;
+    private final Set<UsageAccount> accounts;
+    private final boolean ofLeases;
     private final List<ReportPeriod> fromSums = new ArrayList<>();
     private final List<ReportPeriod> fromRecords = new ArrayList<>();
     private boolean approximate;
@@ -39,6 +43,8 @@ final class SumsReport {
         this.nowMillis = nowMillis;
         this.usages = new AllocationUsages(view, nowMillis, telemetry);
         this.groups = groups;
+        this.accounts = Set.of(groups.account());
+        this.ofLeases = groups.account() == UsageAccount.USAGE_ACCOUNT_LEASES;
     }
 
     /** Returns a page of the groups in some periods, which are in order and end no later than now. */
@@ -49,8 +55,11 @@ final class SumsReport {
         for (int i = fromSums.size() - 1; i >= 0; i--) {
             addSums(fromSums.get(i), day -> true);
         }
-        fromRecords.forEach(period -> addSums(period, day -> day.getAccount() != UsageAccount.USAGE_ACCOUNT_JOBS));
-        addUnsummed();
+        fromRecords.forEach(period -> addSums(period, day -> UsageGroups.isCapacity(day.getAccount())));
+        addUnsummed(marks.getSummed(), view.history().sums()::releasedAfter);
+        if (ofLeases) {
+            addUnsummed(marks.getNamedSummed(), view.history().sums()::namedReleasedAfter);
+        }
         fromRecords.forEach(this::addRecords);
         addLive(periods);
         long start = periods.isEmpty() ? nowMillis : periods.get(0).startMillis();
@@ -122,29 +131,30 @@ final class SumsReport {
         Contribution part = new Contribution(day.getAccount(), day.getKey(), from, to, amounts);
         if (amounts.getSerializedSize() > 0 && part.overlaps(period.startMillis(), period.endMillis())) {
             groups.add(part, period);
-            approximate |= day.getAccount() == UsageAccount.USAGE_ACCOUNT_JOBS
-                    && (from < period.startMillis() || to > period.endMillis());
+            approximate |=
+                    day.getAccount() == groups.account() && (from < period.startMillis() || to > period.endMillis());
         }
     }
 
-    private void addUnsummed() {
-        String after = marks.getSummed();
+    private void addUnsummed(String mark, BiFunction<String, Integer, List<String>> releasedAfter) {
+        String after = mark;
         while (!fromSums.isEmpty()) {
-            List<String> released = view.history().sums().releasedAfter(after, RELEASED_PER_READ);
+            List<String> released = releasedAfter.apply(after, RELEASED_PER_READ);
             if (released.isEmpty()) {
                 return;
             }
-            released.forEach(position -> usages.of(IndexRows.idAt(position)).forEach(part -> add(part, fromSums)));
+            released.forEach(
+                    position -> usages.of(IndexRows.idAt(position), accounts).forEach(part -> add(part, fromSums)));
             after = released.get(released.size() - 1);
         }
     }
 
     private void addRecords(ReportPeriod period) {
         view.history().visitAllocations(new IndexRows.Period(period.startMillis(), period.endMillis()), change -> {
-            if (change.hasTask()
+            if (mayCount(change)
                     && change.getState() == AllocationState.ALLOCATION_STATE_RELEASED
                     && change.getChangedMillis() > period.startMillis()) {
-                usages.of(change.getId()).forEach(part -> groups.add(part, period));
+                usages.of(change.getId(), accounts).forEach(part -> groups.add(part, period));
             }
             return true;
         });
@@ -153,7 +163,11 @@ final class SumsReport {
     private void addLive(List<ReportPeriod> periods) {
         view.state().nodes().stream()
                 .flatMap(node -> node.allocations().stream())
-                .filter(Allocation::hasTask)
-                .forEach(live -> usages.ofLive(live).forEach(part -> add(part, periods)));
+                .filter(this::mayCount)
+                .forEach(live -> usages.ofLive(live, accounts).forEach(part -> add(part, periods)));
+    }
+
+    private boolean mayCount(Allocation allocation) {
+        return ofLeases ? !allocation.hasTask() || !allocation.getHold().isEmpty() : allocation.hasTask();
     }
 }

@@ -43,8 +43,11 @@ final class UsageGroups {
         if (!part.overlaps(period.startMillis(), period.endMillis())) {
             return;
         }
-        if (part.account() != UsageAccount.USAGE_ACCOUNT_JOBS) {
+        if (isCapacity(part.account())) {
             part.addTo(capacity(part.account()), period.startMillis(), period.endMillis());
+            return;
+        }
+        if (part.account() != account()) {
             return;
         }
         UsageKey key = part.key();
@@ -52,6 +55,15 @@ final class UsageGroups {
                         List.of(key.getTenant(), key.getUser(), key.getJobClass(), key.getModel(), period.month()),
                         first -> groupsOf(key, period.month()))
                 .forEach(group -> part.addTo(group, period.startMillis(), period.endMillis()));
+    }
+
+    /** Returns the account whose usage the request asks for. */
+    UsageAccount account() {
+        return request.getLeases() ? UsageAccount.USAGE_ACCOUNT_LEASES : UsageAccount.USAGE_ACCOUNT_JOBS;
+    }
+
+    static boolean isCapacity(UsageAccount account) {
+        return account != UsageAccount.USAGE_ACCOUNT_JOBS && account != UsageAccount.USAGE_ACCOUNT_LEASES;
     }
 
     private Tally capacity(UsageAccount account) {

@@ -4,15 +4,20 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.HistoryMarks;
 import io.surestate.api.v1.UsageAmounts;
 import io.surestate.log.v1.PutUsageSums;
+import io.surestate.log.v1.UsageAccount;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.cluster.WallOffset;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.history.StoredSums;
 import io.surestate.statemachine.row.IndexRows;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Adds the allocations that were released since the last time, and the capacity of past half hours, to the sums. The history of an
@@ -48,6 +53,8 @@ public final class UsageSummation {
         this.command = PutUsageSums.newBuilder()
                 .setSummedBefore(marks.getSummed())
                 .setSummed(marks.getSummed())
+                .setNamedSummedBefore(marks.getNamedSummed())
+                .setNamedSummed(marks.getNamedSummed())
                 .setCapacitySummedMillisBefore(marks.getCapacitySummedMillis())
                 .setCapacitySummedMillis(marks.getCapacitySummedMillis());
     }
@@ -64,18 +71,30 @@ public final class UsageSummation {
     }
 
     private boolean addAllocations() {
+        StoredSums sums = view.history().sums();
+        List<String> ofTasks = sums.releasedAfter(marks.getSummed(), ALLOCATIONS_MAX);
+        if (view.state().meta().getFeatureLevel() < FeatureLevels.LEASES) {
+            addReleased(ofTasks, Set.of(UsageAccount.USAGE_ACCOUNT_JOBS), command::setSummed);
+            return !ofTasks.isEmpty();
+        }
+        List<String> named = sums.namedReleasedAfter(marks.getNamedSummed(), ALLOCATIONS_MAX);
+        Set<UsageAccount> both = Set.of(UsageAccount.USAGE_ACCOUNT_JOBS, UsageAccount.USAGE_ACCOUNT_LEASES);
+        addReleased(ofTasks, both, command::setSummed);
+        addReleased(named, both, command::setNamedSummed);
+        return !ofTasks.isEmpty() || !named.isEmpty();
+    }
+
+    private void addReleased(List<String> released, Set<UsageAccount> accounts, Consumer<String> mark) {
         AllocationUsages usages = new AllocationUsages(view, nowMillis, running -> Optional.empty());
-        List<String> released = view.history().sums().releasedAfter(marks.getSummed(), ALLOCATIONS_MAX);
-        more = released.size() == ALLOCATIONS_MAX;
+        more |= released.size() == ALLOCATIONS_MAX;
         for (String position : released) {
             if (halfHours.size() >= DAYS_MAX) {
                 more = true;
                 break;
             }
-            usages.of(IndexRows.idAt(position)).forEach(part -> add(part, Long.MAX_VALUE));
-            command.setSummed(position);
+            usages.of(IndexRows.idAt(position), accounts).forEach(part -> add(part, Long.MAX_VALUE));
+            mark.accept(position);
         }
-        return !released.isEmpty();
     }
 
     /** Capacity that stays as it is needs no log entry of its own, since a report can take it from the live state. */

@@ -58,7 +58,7 @@ public final class UsageSubsystem implements Subsystem {
                                 "GET /v1/usage",
                                 AccountingGrpc.getListUsageSumsMethod(),
                                 "List the sums of what jobs held and used in a window")
-                        .bind("tenant", "start_millis", "end_millis", "by", "time_zone", "subtenants"),
+                        .bind("tenant", "start_millis", "end_millis", "by", "time_zone", "subtenants", "leases"),
                 new Route<>(
                                 "GET /v1/losses",
                                 AccountingGrpc.getGetLossesMethod(),

@@ -1,5 +1,6 @@
 package io.surestate.server.transport.http;
 
+import io.surestate.api.Headers;
 import io.surestate.server.access.auth.AccessControl;
 import io.surestate.server.access.auth.Credentials;
 import io.surestate.server.error.Refused;
@@ -9,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
@@ -34,7 +36,12 @@ public interface HttpAccess {
      * @param path decoded and normalized, exactly as it is routed
      * @param chain is the client certificate and its intermediates, verified by the handshake
      */
-    record Attempt(String path, Optional<String> authorization, List<X509Certificate> chain, SocketAddress remote) {
+    record Attempt(
+            String path,
+            Optional<String> authorization,
+            List<X509Certificate> chain,
+            Optional<String> person,
+            SocketAddress remote) {
         public static Attempt of(Request request) {
             EndPoint connection =
                     request.getConnectionMetaData().getConnection().getEndPoint();
@@ -45,11 +52,14 @@ public interface HttpAccess {
                             .map(EndPoint.SslSessionData::peerCertificates)
                             .map(Arrays::asList)
                             .orElse(List.of()),
+                    Credentials.person(request.getHeaders().getFields(Headers.ON_BEHALF_OF.name()).stream()
+                            .map(HttpField::getValue)
+                            .toList()),
                     connection.getRemoteSocketAddress());
         }
 
         public Credentials credentials() {
-            return new Credentials(authorization, chain, Optional.empty(), Credentials.source(remote));
+            return new Credentials(authorization, chain, Optional.empty(), person, Credentials.source(remote));
         }
 
         /** Leaves out the token. */

@@ -52,9 +52,9 @@ class AuditLogTest {
                 .setMethod(AuthMethod.AUTH_METHOD_JOB)
                 .build();
         for (int i = 1; i < AuditLog.QUEUED_MAX / 2; i++) {
-            new CallAudit(log, Permission.EXEC, "Exec", "10.0.0.1")
+            new CallAudit(log, Permission.EXEC, "Exec", "10.0.0.1", "")
                     .failed(Refused.of(ErrorCode.ERROR_CODE_NOT_LEADER, "").detail());
-            CallAudit call = new CallAudit(log, Permission.EXEC, "Exec", "a long source ".repeat(10));
+            CallAudit call = new CallAudit(log, Permission.EXEC, "Exec", "a long source ".repeat(10), "");
             call.identified(job, false);
             call.streamOpened();
         }
@@ -92,7 +92,7 @@ class AuditLogTest {
     @Test
     void recordsHoldNoTokensOrTerminalCodes() {
         AuditLog log = open();
-        CallAudit call = new CallAudit(log, Permission.JOBS, "CancelJob", "10.0.0.1");
+        CallAudit call = new CallAudit(log, Permission.JOBS, "CancelJob", "10.0.0.1", "");
         call.received(CancelJobRequest.newBuilder()
                 .setJob("\033[2J\n" + Tokens.generate())
                 .build());

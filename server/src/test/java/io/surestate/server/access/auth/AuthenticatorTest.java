@@ -44,7 +44,7 @@ class AuthenticatorTest {
 
     private CompletableFuture<Identity> identify(String header, Permission permission) {
         return authenticator.identify(
-                new Credentials(Optional.of(header), List.of(), Optional.empty(), ""), permission);
+                new Credentials(Optional.of(header), List.of(), Optional.empty(), Optional.empty(), ""), permission);
     }
 
     private CompletableFuture<Identity> identify() {

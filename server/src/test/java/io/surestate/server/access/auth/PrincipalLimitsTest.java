@@ -1,6 +1,7 @@
 package io.surestate.server.access.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
@@ -34,6 +35,14 @@ class PrincipalLimitsTest {
         assertThat(admitted(ALICE, false)).isEqualTo(3);
         nanos += 60_000_000_000L;
         assertThat(admitted(ALICE, false)).isEqualTo(10);
+    }
+
+    @Test
+    void aPortalGainsNoRequestsByNamingPeople() {
+        assertThat(admitted(ALICE, false)).isEqualTo(10);
+        assertThatThrownBy(() -> limits.admit(
+                        ALICE.toBuilder().setPrincipal("portal:alice:bob").build(), false))
+                .hasMessageContaining("request rate of alice");
     }
 
     @Test

@@ -10,12 +10,15 @@ import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LinkShare;
 import io.surestate.api.v1.NicShare;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.server.error.Refused;
+import java.util.Collections;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlanAdmissionTest {
@@ -52,6 +55,27 @@ class PlanAdmissionTest {
         assertThat(refused).as(where).isNotNull();
         assertThat(refused.detail().getCode()).isEqualTo(code);
         assertThat(refused.detail().getMessage()).contains(where).contains("expected: ");
+    }
+
+    @Test
+    void labelsAreLimitedTogetherAndForAllAllocations() {
+        Plan.Builder plan = good();
+        IntStream.range(0, LedgerLimits.LABELS_MAX)
+                .forEach(i -> plan.addLabelsBuilder().setKey("k" + i).setValue("v".repeat(253)));
+        assertThat(PlanAdmission.admit(plan.build()).getLabelsList())
+                .extracting(Label::getKey)
+                .isSorted();
+
+        Plan.Builder oneMore = plan.clone();
+        oneMore.getGangsBuilder(0).addLabelsBuilder().setKey("own");
+        refusedPlan("labels with those of the plan", oneMore, ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
+        plan.getGangsBuilder(0)
+                .addAllPlacements(Collections.nCopies(256, plan.getGangs(0).getPlacements(0)));
+        refusedPlan("labels of all allocations", plan, ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
+        refused(
+                "labels",
+                gang -> gang.clearName().setJobUid("j").addLabelsBuilder().setKey("own"));
+        refused("labels", gang -> gang.addLabelsBuilder().setKey("no key"));
     }
 
     @Test

@@ -7,19 +7,26 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.JobFilters;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.HistoryLimits;
+import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListUsageSumsRequest;
 import io.surestate.api.v1.ListUsageSumsResponse;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.PlanResult;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.api.v1.UsageDimension;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.api.v1.UsageSum;
+import io.surestate.log.v1.CommitPlan;
+import io.surestate.log.v1.ConfirmHold;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.DeleteHistory;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.HoldPlan;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.log.v1.RaiseFeatureLevel;
+import io.surestate.log.v1.ReleaseAllocations;
 import io.surestate.log.v1.RequeueJob;
 import io.surestate.log.v1.SetHistoryLimits;
 import io.surestate.server.api.Visibility;
@@ -42,6 +49,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -264,6 +272,114 @@ class UsageSumsTest {
         raiseLevel();
 
         assertThat(sums(cluster.server, window(0, 0)).getCompleteFromMillis()).isEqualTo(cluster.inSeconds(-3_600));
+    }
+
+    private Envelope.Builder byPlatform() {
+        return Envelope.newBuilder().setTenant("t0").setPrincipal("platform");
+    }
+
+    private Plan.Builder namedGpu(String name, int ordinal) {
+        Plan.Builder plan = Plan.newBuilder().setScheduler("mine");
+        plan.addGangsBuilder()
+                .setName(name)
+                .addPlacementsBuilder()
+                .setNode("a")
+                .setNodeEpoch(cluster.view()
+                        .state()
+                        .node("a")
+                        .orElseThrow()
+                        .node()
+                        .getStatus()
+                        .getEpoch())
+                .getClaimBuilder()
+                .addDevicesBuilder()
+                .setOrdinal(ordinal)
+                .setMilli(1_000);
+        return plan;
+    }
+
+    private void assertLeased(long seconds, long endMillis) {
+        assertThat(sums(cluster.server, window(0, endMillis).addAllBy(ALL).setLeases(true))
+                        .getSumsList())
+                .extracting(sum -> sum.getKey().getUser() + " " + sum.getKey().getModel() + " "
+                        + sum.getAmounts().getDeviceMillisHeld())
+                .containsExactly("platform A100 " + seconds * 1_000);
+        assertThat(sums(cluster.server, window(0, endMillis)).getSumsList()).isEmpty();
+    }
+
+    @Test
+    void leasesHaveSumsOfTheirOwnThatIncludeThoseOfAnEarlierLevelAndOutlastAPurge() {
+        start(FeatureLevels.LEASES - 1);
+        Envelope.Builder release = byPlatform()
+                .setReleaseAllocations(ReleaseAllocations.newBuilder().setName("old"));
+        cluster.run(byPlatform().setCommitPlan(CommitPlan.newBuilder().setPlan(namedGpu("old", 0))));
+        advance(10);
+        cluster.run(release);
+        advance(30);
+        cluster.run(Envelope.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.LEASES)));
+        assertLeased(10, 0);
+
+        Hold hold = cluster.run(byPlatform()
+                        .setHoldPlan(HoldPlan.newBuilder()
+                                .setPlan(namedGpu("new", 1))
+                                .setTtlMillis(60_000)))
+                .getPlan()
+                .getHold();
+        advance(20);
+        assertLeased(30, 0);
+        cluster.run(byPlatform().setConfirmHold(ConfirmHold.newBuilder().setHold(hold.getId())));
+        advance(5);
+        cluster.run(byPlatform()
+                .setReleaseAllocations(ReleaseAllocations.newBuilder().setName("new")));
+        advance(30);
+        assertLeased(35, cluster.inSeconds(-32) + 2_000);
+        assertLeased(33, cluster.inSeconds(-32));
+
+        purge();
+        assertThat(cluster.view().history().allocations("", 1)).isEmpty();
+        assertLeased(35, 0);
+    }
+
+    @Test
+    void aJobCountsAsALeaseWhileAHoldKeepsItAndAsAJobAfterwards() {
+        start(FeatureLevels.NEWEST);
+        Job job = cluster.submit(
+                "t0",
+                "j",
+                spec -> spec.setScheduler("mine")
+                        .getGroupsBuilder(0)
+                        .clearResources()
+                        .getResourcesBuilder()
+                        .addDevicesBuilder()
+                        .setKind(DeviceKind.DEVICE_KIND_GPU)
+                        .setCount(1));
+        Plan.Builder plan = namedGpu("", 0);
+        plan.getGangsBuilder(0)
+                .setJobUid(job.getUid())
+                .setGeneration(job.getGeneration())
+                .setAttempt(job.getStatus().getAttempt())
+                .getPlacementsBuilder(0)
+                .setGroup(job.getSpec().getGroups(0).getName());
+        PlanResult held = cluster.run(byPlatform()
+                        .setHoldPlan(HoldPlan.newBuilder().setPlan(plan).setTtlMillis(60_000)))
+                .getPlan();
+        assertThat(held.getConflictsList()).isEmpty();
+        advance(20);
+        assertLeased(20, 0);
+
+        cluster.run(byPlatform()
+                .setConfirmHold(ConfirmHold.newBuilder().setHold(held.getHold().getId())));
+        advance(7);
+        cluster.succeed("j");
+        advance(30);
+
+        assertThat(Stream.of(true, false)
+                        .map(leases -> sums(cluster.server, window(0, 0).setLeases(leases))
+                                .getSums(0)
+                                .getAmounts()
+                                .getDeviceMillisHeld()))
+                .containsExactly(20_000L, 7_000L);
     }
 
     @Test

@@ -30,6 +30,9 @@ public final class HeapSize {
 
     private static final char LATIN_1_MAX = 0xFF;
 
+    /** A label is a message with two strings. */
+    private static final int LABEL_BYTES = 128;
+
     private HeapSize() {}
 
     /** What a new job adds: itself, its tasks, and the allocations that they will get. */
@@ -39,6 +42,15 @@ public final class HeapSize {
 
     public static long ofAllocations(long count) {
         return count * TASK_BYTES;
+    }
+
+    /** Returns what these labels add to an allocation. */
+    public static long ofLabels(List<Label> labels) {
+        long bytes = 0;
+        for (Label label : labels) {
+            bytes += LABEL_BYTES + 2L * label.getSerializedSize();
+        }
+        return bytes;
     }
 
     /** Of a message without long texts, such as a node or a hold. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Where a request looks for the job that it names, and what an id means there. In this order it is a uid, a name in the
  * tenant, a {@link JobNumbers number}, or a name in one other tenant. May read the store.
  *
- * @param anyTenant whether the caller may act on every tenant and has named none
+ * @param anyTenant whether the caller may act on every tenant that it sees, and has named none
  * @param origin not empty = the caller is this peer region, and finds only the jobs that it has sent, by uid
  * @param visibility hides further jobs from a member
  */
@@ -57,7 +57,10 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
             return new JobScope(Authorizer.tenantOfRequest(requested), !isOwn, "", visibility);
         }
         return new JobScope(
-                tenants.apply(requested), Authorizer.spansTenants(requested), Authorizer.region(), visibility);
+                tenants.apply(requested),
+                Authorizer.spansTenants(requested) || (visibility.isPortal() && requested.isEmpty()),
+                Authorizer.region(),
+                visibility);
     }
 
     /** For a filter by uid: the uid of the job that has this number, if any; other text unchanged. */
@@ -158,7 +161,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
                 ? List.of()
                 : tenants.stream()
                         .flatMap(other -> new JobResolver(view, other).find(name).stream())
-                        .filter(job -> visibility.hasAccessTo(job.getPrincipal()))
+                        .filter(job -> visibility.shows(job) && visibility.hasAccessTo(job.getPrincipal()))
                         .toList();
     }
 
