@@ -96,7 +96,10 @@ class ExternalMeasurement(Measurement):
 
 
 class TurnsMeasurement(Measurement):
-    """Plays the same jobs twice, with a second for each of their hours. In the second play, every other one is external."""
+    """Plays the same jobs several times, with a second for each of their hours. In one play, every other job is external.
+
+    The queue learns run times in the first play, so that one does not count. The last shows how much plays differ.
+    """
 
     # The arrivals ask for so many times the site's GPU time.
     LOAD = 1.2
@@ -114,7 +117,9 @@ class TurnsMeasurement(Measurement):
         process = self._site.daemon("scheduler", *python(HERE / "taking_turns.py"))
         try:
             host.until("the lease", lambda: "is active" in Path("scheduler.log").read_text())
-            for name, scheduler in ("the built-in scheduler", "default"), ("one that claims turns", "turns"):
+            self._play(arrivals, "default")
+            plays = {"the built-in scheduler": "default", "one that claims turns": "turns", "the first again": "default"}
+            for name, scheduler in plays.items():
                 waits = self._play(arrivals, scheduler)
                 self.rows[f"Mean wait of {len(waits[1::2])} jobs under {name}"] = seconds(statistics.mean(waits[1::2]))
                 self.rows[f"Mean wait of the others, beside {name}"] = seconds(statistics.mean(waits[::2]))
