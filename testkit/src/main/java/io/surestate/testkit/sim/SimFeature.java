@@ -45,5 +45,7 @@ public enum SimFeature {
     /** A second tenant reclaims a changing guarantee for elastic gangs, after a minimum run time. */
     GUARANTEES,
     /** Several principals lease the same few devices, renew their leases, and try to end those of the others. */
-    LEASES
+    LEASES,
+    /** The jobs of the external schedulers claim turns in the built-in queue, which are taken, declined and missed. */
+    TURNS
 }

@@ -125,6 +125,9 @@ public final class Simulation {
         for (int i = 0; settings.has(SimFeature.LEASES) && i < SimLeaseHolder.COUNT; i++) {
             new SimLeaseHolder(world, "platform" + i).begin();
         }
+        if (settings.has(SimFeature.TURNS)) {
+            new SimTurns(world, faults).begin();
+        }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
         runUntil(settings.faultMillis());

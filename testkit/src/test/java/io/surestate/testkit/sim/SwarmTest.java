@@ -56,6 +56,28 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void turnsAreTakenDeclinedAndMissedBesideLimitsArraysAndPools() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(SimSettings::of)
+                .filter(settings -> settings.schedulers() > 0)
+                .limit(Integer.getInteger("turnSeeds", 8))
+                .map(settings -> settings.with(
+                        SimFeature.TURNS,
+                        SimFeature.EXTERNAL_LIMITS,
+                        SimFeature.JOB_CHANGES,
+                        SimFeature.ARRAYS,
+                        SimFeature.ELASTIC_GANGS,
+                        SimFeature.NODE_POOL,
+                        SimFeature.POWER_BUDGET))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen).contains("turn-confirmed", "turn-replaced", "turn-declined", "turn-missed");
+    }
+
+    @Test
+    @Tag("simulation")
     void onlyJobsThatIgnoreCordonsStartOnCordonedNodes() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, 12)
