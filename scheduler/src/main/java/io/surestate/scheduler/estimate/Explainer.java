@@ -132,7 +132,10 @@ public final class Explainer {
                     .build();
         }
         Optional<String> gate = GateReason.of(present, job);
-        if (!JobFacts.isOwn(job)) {
+        boolean awaitsTurn = JobFacts.isQueued(job)
+                && gate.isEmpty()
+                && job.getStatus().getTurn().getMissed() == 0;
+        if (!JobFacts.isOwn(job) && !awaitsTurn) {
             snapshot.selected().stream()
                     .filter(position -> position.job().getUid().equals(job.getUid()))
                     .findFirst()

@@ -54,6 +54,9 @@ public final class BuiltinPlacer {
     /** Holds the session whose state and answers the scheduler has. */
     private Optional<Session> shown = Optional.empty();
 
+    /** Each answer has a step of its own, so that no caller goes on from a duplicate of its request, whose answer it has not seen. */
+    private int lastStep;
+
     private static final class Session {
         private final AssumedState assumed;
         private final HungPaths hungPaths;
@@ -106,7 +109,9 @@ public final class BuiltinPlacer {
         if (!request.getSession().isEmpty() && session.assumed.placements() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
             session.usedMillis = clusterMillis;
             sessions.put(key, session);
-            response.setNextStep(++session.step);
+            lastStep = lastStep % Integer.MAX_VALUE + 1;
+            session.step = lastStep;
+            response.setNextStep(lastStep);
         }
         return response.build();
     }

@@ -69,7 +69,8 @@ class PlacerSessionTest extends RackFixture {
             PlaceGangResponse response = place("caller", next);
 
             assertThat(response.hasGang()).as(response.getReason()).isEqualTo(fits);
-            assertThat(response.getNextStep()).isEqualTo(++step);
+            step = response.getNextStep();
+            assertThat(step).isPositive();
             if (fits) {
                 placed.put(plain.getJobUid(), response.getGang());
             } else {
@@ -97,17 +98,21 @@ class PlacerSessionTest extends RackFixture {
     }
 
     @Test
-    void aRepeatedStepAnotherCallerAndTooManySessionsLoseTheSession() {
+    void aRepeatedRequestAnotherCallerAndTooManySessionsLoseTheSession() {
         racks("8");
         PlaceGangRequest.Builder first = request("a", 1, 1).setSession("s");
-        PlaceGangRequest.Builder second = request("b", 1, 1).setSession("s").setStep(1);
-        place("caller", first);
+        PlaceGangRequest.Builder second = request("b", 1, 1).setSession("s");
+        second.setStep(place("caller", first).getNextStep());
         assertThat(place("other", second).getSessionLost()).isTrue();
         assertThat(place("caller", second).hasGang()).isTrue();
         assertThat(place("caller", second))
                 .isEqualTo(PlaceGangResponse.newBuilder().setSessionLost(true).build());
 
+        second.setStep(place("caller", first).getNextStep());
         place("caller", first);
+        assertThat(place("caller", second).getSessionLost()).isTrue();
+
+        second.setStep(place("caller", first).getNextStep());
         for (int caller = 0; caller < LedgerLimits.PLACER_SESSIONS_MAX; caller++) {
             place("caller-" + caller, first);
         }

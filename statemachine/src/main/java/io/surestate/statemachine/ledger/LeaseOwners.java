@@ -80,6 +80,6 @@ public final class LeaseOwners {
                 ErrorCode.ERROR_CODE_PERMISSION_DENIED,
                 what,
                 "belongs to " + owner,
-                "one of " + command.getPrincipal() + ", or an admin's request");
+                "one that " + command.getPrincipal() + " owns, or an admin's request");
     }
 }

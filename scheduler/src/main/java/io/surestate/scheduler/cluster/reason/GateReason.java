@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.reason;
 import io.surestate.api.Dependency;
 import io.surestate.api.ElementName;
 import io.surestate.api.JobGates;
+import io.surestate.api.Words;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobRouting;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -51,8 +52,10 @@ public final class GateReason {
 
     /** Returns what a job of an external scheduler waits for, if that has given no reason. */
     public static String ofExternal(Job job) {
+        int missed = job.getStatus().getTurn().getMissed();
         return (JobFacts.isQueued(job) ? "its turn in the queue, and then " : "") + "a plan of scheduler "
-                + job.getSpec().getScheduler();
+                + job.getSpec().getScheduler()
+                + (missed == 0 ? "" : ", which has let " + Words.counted(missed, "turn") + " pass");
     }
 
     private static String region(ClusterState state, Job job) {

@@ -21,6 +21,9 @@ import java.util.function.LongSupplier;
 final class SchedulerLeases implements Controller {
     private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(LedgerLimits.SCHEDULER_LEASE_MILLIS);
 
+    /** Claims of turns outlast a lease by this much, so that a copy that takes over keeps the reservations of its jobs. */
+    private static final long CLAIM_NANOS = LEASE_NANOS + TimeUnit.SECONDS.toNanos(2);
+
     private record Key(String tenant, String scheduler) {}
 
     private record Lease(String principal, String holder, long renewedNanos) {}
@@ -56,9 +59,9 @@ final class SchedulerLeases implements Controller {
             throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "leader: not ready (expected: it is soon; try again)");
         }
         long now = nanos.getAsLong();
-        leases.values().removeIf(lease -> now - lease.renewedNanos() >= LEASE_NANOS);
+        leases.values().removeIf(lease -> now - lease.renewedNanos() >= CLAIM_NANOS);
         Key key = new Key(caller.getTenant(), request.getScheduler());
-        Lease held = leases.get(key);
+        Lease held = renewedWithin(LEASE_NANOS, key).orElse(null);
         boolean granted = held == null
                 ? request.getActive() || now - begunNanos >= LEASE_NANOS
                 : held.holder().equals(request.getHolder());
@@ -78,7 +81,7 @@ final class SchedulerLeases implements Controller {
 
     /** Returns a refusal for a copy that does not have the lease. */
     synchronized Optional<Refused> refusal(Identity caller, String scheduler, String holder) {
-        boolean holds = live(new Key(caller.getTenant(), scheduler))
+        boolean holds = renewedWithin(LEASE_NANOS, new Key(caller.getTenant(), scheduler))
                 .filter(lease -> lease.holder().equals(holder))
                 .isPresent();
         return holds
@@ -88,22 +91,23 @@ final class SchedulerLeases implements Controller {
                         Names.message("holder", holder, "the copy that has the lease of scheduler " + scheduler)));
     }
 
-    /** Returns whether a scheduler of this name may place the tenant's jobs. A new leader assumes that for the length of a lease. */
+    /** Returns whether a scheduler of this name may place the tenant's jobs. A new leader assumes that at first. */
     synchronized boolean serves(String scheduler, String tenant) {
         return !leading
-                || nanos.getAsLong() - begunNanos < LEASE_NANOS
-                || live(new Key("", scheduler)).isPresent()
-                || live(new Key(tenant, scheduler)).isPresent();
+                || nanos.getAsLong() - begunNanos < CLAIM_NANOS
+                || renewedWithin(CLAIM_NANOS, new Key("", scheduler)).isPresent()
+                || renewedWithin(CLAIM_NANOS, new Key(tenant, scheduler)).isPresent();
     }
 
-    private Optional<Lease> live(Key key) {
+    private Optional<Lease> renewedWithin(long ageNanos, Key key) {
         return Optional.ofNullable(leases.get(key))
-                .filter(lease -> nanos.getAsLong() - lease.renewedNanos() < LEASE_NANOS);
+                .filter(lease -> nanos.getAsLong() - lease.renewedNanos() < ageNanos);
     }
 
     private void requireRoom(String principal) {
         long held = leases.values().stream()
-                .filter(lease -> lease.principal().equals(principal))
+                .filter(lease ->
+                        lease.principal().equals(principal) && nanos.getAsLong() - lease.renewedNanos() < LEASE_NANOS)
                 .count();
         if (held >= LedgerLimits.SCHEDULER_LEASES_PER_PRINCIPAL_MAX) {
             throw Refused.exhausted("schedulers of " + principal + ": " + held + " are active (expected: fewer)");

@@ -36,6 +36,8 @@ import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -87,18 +89,19 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
             }
             Identity identity = Callers.current();
             return api.leader().leading()
-                    ? api.reads().linearizable().thenApply(view -> renew(identity, request))
+                    ? api.reads().linearizable().thenApply(view -> renew(view.state(), identity, request))
                     : api.leader().unary(SchedulersGrpc.getRenewLeaseMethod(), request);
         });
     }
 
-    private RenewLeaseResponse renew(Identity identity, RenewLeaseRequest request) {
+    private RenewLeaseResponse renew(ClusterState state, Identity identity, RenewLeaseRequest request) {
         RenewLeaseResponse lease = leases.renew(identity, request);
-        return lease.getGranted() && request.getWithReservedNodes()
-                ? lease.toBuilder()
-                        .addAllReservedNodes(reservations.get().reserved().nodes())
-                        .build()
-                : lease;
+        if (!lease.getGranted() || !request.getWithReservedNodes()) {
+            return lease;
+        }
+        Set<String> nodes = new TreeSet<>(reservations.get().reserved().nodes());
+        state.policy().reservations().forEach(reservation -> nodes.addAll(reservation.getNodesList()));
+        return lease.toBuilder().addAllReservedNodes(nodes).build();
     }
 
     @Override
@@ -167,7 +170,9 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
         Problems.length("jobUid", request.getJobUid(), ApiLimits.NAME_CHARS_MAX);
         Problems.range("nodes", request.getNodesCount(), 0, NodeLimits.NODES_MAX);
         Problems.length("session", request.getSession(), LedgerLimits.PLACER_SESSION_CHARS_MAX);
-        Problems.range("step", request.getStep(), 0, request.getSession().isEmpty() ? 0 : Integer.MAX_VALUE);
+        if (request.getStep() != 0 && request.getSession().isEmpty()) {
+            throw Problems.invalid("step: " + request.getStep() + " (expected: 0 without a session)");
+        }
         Problems.range("withdrawn", request.getWithdrawnCount(), 0, LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
         PlaceGangRequest.Builder admitted = request.toBuilder().setTenant(Authorizer.tenant(request.getTenant()));
         if (request.getAssumedCount() > 0) {

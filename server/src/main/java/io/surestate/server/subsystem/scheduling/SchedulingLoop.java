@@ -120,7 +120,9 @@ public final class SchedulingLoop implements Controller {
         String lacking = growing.map(entry -> entry.wantsTasks() ? "more tasks: " : "spares: ")
                 .orElse("");
         if (!JobFacts.isOwn(job)) {
-            return Optional.of(lacking + GateReason.ofExternal(job));
+            return queuedReason(job.getUid())
+                    .filter(any -> job.getStatus().getTurn().getMissed() == 0)
+                    .or(() -> Optional.of(lacking + GateReason.ofExternal(job)));
         }
         if (growing.isPresent()) {
             return Optional.of(lacking

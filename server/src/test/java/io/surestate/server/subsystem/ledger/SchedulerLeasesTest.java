@@ -49,6 +49,21 @@ class SchedulerLeasesTest {
     }
 
     @Test
+    void claimsLastUntilAnotherCopyHasHadTimeToTakeOver() {
+        leases.begin(1);
+        assertThat(leases.serves("mine", "physics")).as("under a new leader").isTrue();
+        millis += 2 * LEASE;
+        assertThat(renew("physics", "mine", "a", false)).isTrue();
+        assertThat(leases.serves("mine", "biology")).isFalse();
+
+        millis += LEASE + 1_000;
+        renew("", "other", "b", false);
+        assertThat(leases.serves("mine", "physics")).isTrue();
+        millis += 1_000;
+        assertThat(leases.serves("mine", "physics")).isFalse();
+    }
+
+    @Test
     void aNewLeaderWaitsForTheActiveCopy() {
         leases.begin(1);
         assertThat(renew("b", true)).isTrue();
