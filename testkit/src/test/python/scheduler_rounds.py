@@ -84,18 +84,20 @@ class Rounds(unittest.TestCase):
 
     def test_a_turn_frees_what_is_held_and_hides_other_reserved_nodes(self):
         self.tell(node={"name": "reserved", "status": {"state": "NODE_STATE_READY"}})
-        job = self.job("a", {})
+        job = self.job("a", {}, count=3, min_count=1)
         self.tell(job={"uid": "a", "spec": job.message.spec, "status": {"phase": "JOB_PHASE_PENDING", "turn": {"hold": "h"}}})
         held = {"node": "n", "hold": "h", "state": "ALLOCATION_STATE_HELD", "task": {"job_uid": "a", "group": "g"}}
         self.tell(allocation={**held, "claim": gpus(2)})
 
         def function(round):
             self.assertEqual([node.device_milli for node in round.nodes], [4000])
+            self.assertEqual((len(job.tasks), job.device_milli), (1, 1000))
             self.assertTrue(round.claim_turn(job) and round.place_builtin(job))
 
         [(_, gang)] = run_round(self.cache, function, Offer([job], Kind.TURN, reserved={"n", "reserved"}), 0, None)
         self.assertEqual(gang.placements[0].claim, message("Claim", **gpus(2)))
         self.assertEqual(self.free().devices, {0: 1000, 1: 1000, 2: 0, 3: 1000})
+        self.assertEqual((len(job.tasks), job.device_milli), (3, 3000))
 
     def test_the_nodes_for_a_task_follow_the_round(self):
         job = self.job("a", {"count": 4})

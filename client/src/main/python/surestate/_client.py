@@ -81,6 +81,8 @@ class Client:
 
     def on_behalf_of(self, person: str, *, tenant: str | None = None) -> Client:
         """Returns a client with which a portal acts for one person, and optionally in another tenant."""
+        if not str(person).isascii():
+            raise ValueError(f"person: {person!r} (expected: a name in ASCII)")
         acting = copy.copy(self)
         acting._transport = copy.copy(self._transport)
         acting._transport.person = str(person) if person else ""

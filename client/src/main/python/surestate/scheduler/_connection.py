@@ -37,6 +37,7 @@ class Connection:
     ca: the cluster's certificate authority, which turns TLS on; default SSCTL_CA.
     token: default SSCTL_TOKEN or the content of SSCTL_TOKEN_FILE, which is read again for each call. Needs TLS.
     cert, key: a client certificate, instead of a token; default SSCTL_CERT and SSCTL_KEY.
+    on_behalf_of: the person for whom a portal acts.
     """
 
     def __init__(
@@ -47,7 +48,11 @@ class Connection:
         ca: str | Path | None = None,
         cert: str | Path | None = None,
         key: str | Path | None = None,
+        on_behalf_of: str | None = None,
     ) -> None:
+        if on_behalf_of is not None and not re.fullmatch("[!-~]+", on_behalf_of):
+            raise ValueError(f"on_behalf_of: {on_behalf_of!r} (expected: a name of printable ASCII without spaces)")
+        self._person: Metadata = () if on_behalf_of is None else (("surestate-on-behalf-of", on_behalf_of),)
         servers = servers or os.environ.get("SSCTL_SERVER") or "127.0.0.1:7300"
         addresses = [part.strip() for part in servers.split(",")] if isinstance(servers, str) else servers
         for address in addresses:
@@ -172,7 +177,7 @@ class Connection:
             raise SurestateError({"code": "UNAUTHENTICATED", "detail": f"SSCTL_TOKEN_FILE: {error}"}) from error
         if not re.fullmatch("[!-~]*", token):
             raise ValueError("token: has spaces or other invalid characters (expected: the token alone)")
-        return (("authorization", "Bearer " + token),) if token else ()
+        return (("authorization", "Bearer " + token), *self._person) if token else self._person
 
     def _retry(self, method: str, request: Message, timeout: float, request_id: str = "") -> Message:
         deadline = time.monotonic() + timeout

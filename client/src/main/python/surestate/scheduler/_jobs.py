@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import cached_property
 
 from . import messages
@@ -97,6 +98,17 @@ class PendingJob:
         self._moving: bool = status.phase == RUNNING
         vars(self).pop("_requirements", None)
 
+    def _narrow_to(self, held: Iterable[messages.Allocation]) -> None:
+        """Drops the optional tasks for which its turn has nothing, since they could exceed a quota."""
+        slots = {(one.task.group, one.task.index) for one in held}
+        tasks = [task for task in self.tasks if not task.optional or (task.group.name, task.index) in slots]
+        self._widen()
+        self.tasks = tasks
+
+    def _widen(self) -> None:
+        for name in "tasks", "cpu_milli", "memory_bytes", "device_milli":
+            vars(self).pop(name, None)
+
     @property
     def moving(self) -> bool:
         """Whether it runs, and must leave a draining node."""
@@ -129,7 +141,7 @@ class PendingJob:
 
     @cached_property
     def tasks(self) -> list[Task]:
-        """The tasks that it wants, group after group."""
+        """The tasks that it wants, group after group. In its turn, only as many as the queue allows."""
         return [
             Task(self, group, index, shape)
             for group, shape in zip(self.message.spec.groups, self._shapes)

@@ -31,8 +31,7 @@ class Lease:
         self.identified = threading.Event()
         self.tenant = ""
         self.holder = f"{socket.gethostname()[:200]}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
-        # The nodes that the queue keeps for jobs that do not fit yet, as of the last renewal that has asked.
-        self.wants_reserved_nodes = False
+        # The nodes that are reserved for some job or tenant, as of the last renewal.
         self.reserved_nodes: frozenset[str] = frozenset()
         self._name = name
         self._connection = connection
@@ -82,7 +81,7 @@ class Lease:
             self._connection.cluster_millis(_CALL_SECONDS, ask=True)
             self._clock_at = time.monotonic() + _CLOCK_SECONDS
         request = message("RenewLeaseRequest", scheduler=self._name, holder=self.holder, active=self._granted)
-        request.with_reserved_nodes = self.wants_reserved_nodes
+        request.with_reserved_nodes = True
         try:
             lease = self._connection.call("Schedulers/RenewLease", request, _CALL_SECONDS)
         except SurestateError as error:

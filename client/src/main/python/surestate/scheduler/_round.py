@@ -324,10 +324,15 @@ def run_round(
     if offer.is_general:
         cache.clock.wake_millis = 0
     current, leaving = Round(cache, offer, now_millis, placer), offer.leaving
+    narrowed = offer.jobs if offer.kind is Kind.TURN else ()
+    for job in narrowed:
+        job._narrow_to(cache.held_for(job.uid))
     try:
         _check_result(function(current))
     finally:
         current._over = True
+        for job in narrowed:
+            job._widen()
         for name, node in current._nodes.items():
             if node._was_changed():
                 cache.touch(name)

@@ -247,6 +247,7 @@ class Scheduler:
                 self._clock.wake_millis = millis
             for job in jobs:
                 job._reason = f"its scheduler has failed with {type(error).__name__}"
+            self._end_turns(offer)
             return
         self._health.end(False, time.monotonic())
         if gangs and not self._lease.confirm():
@@ -255,12 +256,8 @@ class Scheduler:
                 self._cache.unassume(job.uid)
             return
         revision = self._cache.revision
-        self._lease.wants_reserved_nodes |= any(job._claims for job in jobs)
+        self._end_turns(offer)
         if offer.kind is Kind.TURN:
-            for job in jobs:
-                job._offered_hold = job._hold
-                if job.uid not in self._cache.assumed:
-                    self._claims.decline(job)
             self._calls.submit(self._commit_in_order, [gangs] if gangs else [], revision)
             return
         evictions = [(job, gang) for job, gang in gangs if not gang.placements]
@@ -269,6 +266,13 @@ class Scheduler:
             self._calls.submit(self._commit_in_order, [*_plans(evictions), *_plans(nominated)], revision)
         for plan in _plans([(job, gang) for job, gang in gangs if gang.placements and not gang.nominate]):
             self._calls.submit(self._commit, plan, revision)
+
+    def _end_turns(self, offer: Offer) -> None:
+        """A turn has one round. What is held for a job that this has not placed goes to others."""
+        for job in offer.jobs if offer.kind is Kind.TURN else ():
+            job._offered_hold = job._hold
+            if job.uid not in self._cache.assumed:
+                self._claims.decline(job)
 
     def _commit_in_order(self, plans: list[Gangs], revision: int) -> None:
         """A plan acts for one tenant, so evictions have plans of their own, before those that need them."""

@@ -89,7 +89,7 @@ final class Claims {
     }
 
     /** Gives back what is held for a job that its turn has not placed. */
-    void pass(PendingJob job) {
+    void decline(PendingJob job) {
         ReleaseHoldRequest.Builder request = ReleaseHoldRequest.newBuilder().setHold(job.heldBy());
         request.getHeaderBuilder().setTenant(job.tenant());
         threads.execute(() -> {

@@ -36,7 +36,6 @@ final class Lease {
     private final String holder;
     private final CompletableFuture<String> tenant = new CompletableFuture<>();
     private boolean granted;
-    private volatile boolean wantsReservedNodes;
     private volatile Set<String> reservedNodes = Set.of();
     private volatile long activeUntil;
 
@@ -53,12 +52,7 @@ final class Lease {
         return holder;
     }
 
-    /** Has the renewals from now on bring the {@link #reservedNodes}. */
-    void askForReservedNodes() {
-        wantsReservedNodes = true;
-    }
-
-    /** Returns the nodes that the queue keeps for jobs that do not fit yet, as of the last renewal. */
+    /** Returns the nodes that are reserved for some job or tenant, as of the last renewal. */
     Set<String> reservedNodes() {
         return reservedNodes;
     }
@@ -128,7 +122,7 @@ final class Lease {
                 .setScheduler(name)
                 .setHolder(holder)
                 .setActive(granted)
-                .setWithReservedNodes(wantsReservedNodes)
+                .setWithReservedNodes(true)
                 .build();
         RenewLeaseResponse lease;
         try {

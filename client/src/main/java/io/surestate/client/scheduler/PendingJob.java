@@ -3,15 +3,18 @@ package io.surestate.client.scheduler;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobGates;
 import io.surestate.api.JobTypes;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A job that waits for a placement. Belongs to the scheduler's thread. */
@@ -115,7 +118,23 @@ public final class PendingJob {
         return tasks().stream().mapToLong(Task::deviceMilli).sum();
     }
 
-    /** The tasks that it wants, group after group. */
+    /** Drops the optional tasks for which its turn has nothing, since they could exceed a quota or take the next job's resources. */
+    void narrowTo(Collection<Allocation> held) {
+        Set<List<Object>> slots = held.stream()
+                .map(one ->
+                        List.<Object>of(one.getTask().getGroup(), one.getTask().getIndex()))
+                .collect(Collectors.toSet());
+        tasks = tasks().stream()
+                .filter(task -> !task.optional()
+                        || slots.contains(List.<Object>of(task.group().getName(), task.index())))
+                .toList();
+    }
+
+    void widen() {
+        tasks = List.of();
+    }
+
+    /** The tasks that it wants, group after group. In its turn, an elastic group has only as many as the queue allows. */
     public List<Task> tasks() {
         if (tasks.isEmpty()) {
             tasks = message.getSpec().getGroupsList().stream()

@@ -421,10 +421,13 @@ public final class Round {
         if (offer.isGeneral()) {
             cache.clock().wakeMillis = 0;
         }
+        List<PendingJob> narrowed = offer.kind() == Offer.Kind.TURN ? jobs : List.of();
+        narrowed.forEach(job -> job.narrowTo(cache.heldFor(job.uid())));
         try {
             function.accept(this);
         } finally {
             over = true;
+            narrowed.forEach(PendingJob::widen);
         }
         List<Decision> decisions = new ArrayList<>(victims.evictions());
         Set<String> freed = victims.nodeNames();

@@ -345,6 +345,7 @@ public final class Scheduler {
             }
             String reason = "its scheduler has failed with " + failed.getClass().getSimpleName();
             jobs.forEach(job -> job.reason = reason);
+            endTurns(offer);
             return;
         }
         health.end(false, millis());
@@ -353,16 +354,19 @@ public final class Scheduler {
             decisions.forEach(decision -> cache.unassume(decision.job().uid()));
             return;
         }
-        if (jobs.stream().anyMatch(job -> job.claims.orElse(false))) {
-            lease.askForReservedNodes();
+        endTurns(offer);
+        boolean onePlan = offer.kind() == Offer.Kind.TURN && !decisions.isEmpty();
+        commit(onePlan ? List.of(List.of(decisions)) : Plans.sequences(decisions));
+    }
+
+    /** A turn has one round. What is held for a job that this has not placed goes to others. */
+    private void endTurns(Offer offer) {
+        for (PendingJob job : offer.kind() == Offer.Kind.TURN ? offer.jobs() : List.<PendingJob>of()) {
+            job.offeredHold = job.heldBy();
+            if (!cache.assumed().containsKey(job.uid())) {
+                claims.decline(job);
+            }
         }
-        if (offer.kind() != Offer.Kind.TURN) {
-            commit(Plans.sequences(decisions));
-            return;
-        }
-        jobs.forEach(job -> job.offeredHold = job.heldBy());
-        jobs.stream().filter(job -> !cache.assumed().containsKey(job.uid())).forEach(claims::pass);
-        commit(decisions.isEmpty() ? List.of() : List.of(List.of(decisions)));
     }
 
     private void commit(List<List<List<Round.Decision>>> sequences) {

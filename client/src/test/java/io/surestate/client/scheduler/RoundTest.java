@@ -139,7 +139,7 @@ class RoundTest {
     @Test
     void aTurnFreesWhatIsHeldAndHidesOtherReservedNodes() {
         addNode("reserved", node -> {});
-        PendingJob job = job("a", 1, 0, GPU);
+        PendingJob job = job("a", 3, 1, GPU);
         WatchEvent.Builder turn = WatchEvent.newBuilder().setJob(job.message());
         turn.getJobBuilder().getStatusBuilder().getTurnBuilder().setHold("h");
         WatchEvent.Builder held = WatchEvent.newBuilder();
@@ -157,12 +157,14 @@ class RoundTest {
                         cache, Offer.turn(cache, List.of(job), Set.of("n", "reserved")), 0, this::full)
                 .run(round -> {
                     assertThat(round.nodes()).map(Node::deviceMilli).containsExactly(4_000L);
+                    assertThat(job.tasks()).hasSize(1);
                     assertThat(round.claimTurn(job) && round.placeBuiltin(job)).isTrue();
                 });
 
         assertThat(decisions.get(0).gang().getPlacements(0).getClaim())
                 .isEqualTo(held.getAllocation().getClaim());
         assertThat(asked).isEmpty();
+        assertThat(job.tasks()).hasSize(3);
         assertThat(free()).isEqualTo(7_000);
     }
 

@@ -350,6 +350,23 @@ class SchedulerLibraryTest extends SchedulerFixture {
     }
 
     @Test
+    void aConnectionOfAPortalNamesItsPerson() throws Exception {
+        Path program = Files.writeString(directory.resolve("portal.py"), """
+                from surestate.scheduler import Connection, message
+                print(Connection(on_behalf_of="ann").call("Access/WhoAmI", message("WhoAmIRequest")).identity.principal)
+                """);
+        List<String> command = Library.DEBIAN_PYTHON.python(program.toString());
+        String admin = Tokens.generate();
+        use(ClusterLayout.of(directory, 1).withDefaultTiming().secured(AuthConfig.withBootstrapToken(admin)));
+        closing(JvmCluster.start(layout));
+        String ca = layout.pki().ca().toString();
+        variables.putAll(Map.of("SSCTL_CA", ca, "SSCTL_TOKEN", admin));
+        String hub = ssctl("token create hub --role portal --tenant physics").strip();
+
+        start(command, Map.of("SSCTL_CA", ca, "SSCTL_TOKEN", hub)).awaitLog("portal:hub:ann");
+    }
+
+    @Test
     void worksBesideTheReleaseWithoutLeasesPlacerAndStream() throws Exception {
         use(ClusterLayout.of(directory, 1).withDefaultTiming());
         closing(ProcessCluster.start(layout, Release.V0_4_0.classPath()));

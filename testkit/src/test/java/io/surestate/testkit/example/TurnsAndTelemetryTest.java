@@ -137,12 +137,33 @@ class TurnsAndTelemetryTest extends SchedulerFixture {
         cancel(running);
 
         awaitPhase(next, JobPhase.JOB_PHASE_RUNNING);
-        assertThat(status(declined).getTurn().getMissed()).isOne();
+        assertThat(job(declined).getPendingReason()).contains("has let 1 turn pass");
         assertThat(api.client()
                         .call(LedgerGrpc.getListHoldsMethod(), ListHoldsRequest.getDefaultInstance(), SOON)
                         .getHoldsList())
                 .map(Hold::getState)
                 .containsExactly(HoldState.HOLD_STATE_RELEASED);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "DEBIAN_PYTHON"})
+    void aTurnKeepsToQuotasAndAdvanceReservationsAndIsExplained(Library library) throws Exception {
+        List<String> command = library.byTelemetry("bandwidth");
+        scheduler = "bandwidth";
+        startServers(1);
+        List<String> nodes = startNodes(6);
+        ssctl("tenant create small --max gpu=8");
+        ssctl("reservation create firmware --duration 1d --nodes " + String.join(",", nodes.subList(0, 4)));
+        start(command, Map.of());
+
+        String elastic = submit("elastic", "tenant: small", "count: 4, minCount: 1, " + WHOLE_NODE + ", " + FOREVER);
+        assertThat(await().atMost(SOON).until(() -> nodesOf(elastic), on -> !on.isEmpty()))
+                .hasSize(1)
+                .isSubsetOf(nodes.subList(4, 6));
+
+        String wide = submit("wide", "timeLimit: 1h", "count: 3, " + WHOLE_NODE);
+        await().atMost(SOON).until(() -> job(wide).getPendingReason().contains("firmware"));
+        assertThat(ssctl("job explain wide")).contains("firmware", "Queue position");
     }
 
     @ParameterizedTest
