@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The readings that the nodes of a replay give to a user's scheduler.
@@ -20,6 +21,7 @@ public record TelemetryTrace(List<Timed> readings) {
     public static final TelemetryTrace NONE = new TelemetryTrace(List.of());
 
     private static final int READINGS_MAX = 2_000_000;
+    private static final Pattern DECIMAL = Pattern.compile("[0-9]{0,12}[.]?[0-9]+([eE]-?[0-9])?");
     private static final List<String> FIGURES = List.of("temperature", "load", "power", "free_gbps");
 
     /** A reading, with its time in milliseconds on the replay's clock. */
@@ -60,9 +62,10 @@ public record TelemetryTrace(List<Timed> readings) {
     }
 
     private static long figure(TraceRow row, String column, int max, String unit, long factor) {
-        double value = row.text(column).isEmpty() ? 0 : row.number(column);
+        String text = row.text(column);
+        double value = text.isEmpty() ? 0 : DECIMAL.matcher(text).matches() ? row.number(column) : Double.MAX_VALUE;
         if (value > max) {
-            throw row.wrong(column, row.text(column), "0-" + max + " " + unit);
+            throw row.wrong(column, text, "a plain number, 0-" + max + " " + unit);
         }
         return Math.round(value * factor);
     }
