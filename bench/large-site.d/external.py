@@ -31,7 +31,7 @@ class ExternalMeasurement(Measurement):
     def _steps(self, duration: int) -> dict:
         return {
             "starting": self._start,
-            "placing on the empty site": lambda: [self._on_empty_site(language) for language in self._commands],
+            "placing on the empty site": self._on_empty_site,
             "submitting": self._fill,
             "settling": self._settle,
             "placing on the busy site": lambda: self._on_busy_site(duration),
@@ -65,12 +65,17 @@ class ExternalMeasurement(Measurement):
         finally:
             host.kill(process)
 
-    def _on_empty_site(self, language: str) -> None:
-        """Every job fits, and needs a call of the built-in placer."""
+    def _on_empty_site(self) -> None:
+        """Every job fits, and needs a call of the built-in placer. The first round also waits for the server's compiler."""
+        self._place_all("Java", "that fit a new server")
+        for language in self._commands:
+            self._place_all(language, "that fit")
+
+    def _place_all(self, language: str, where: str) -> None:
         tenant, count = self._workload.tenants[0], min(JOBS, self._workload.gpus)
         with ThreadPoolExecutor(self._site.submitters) as threads:
             jobs = list(threads.map(lambda _: self._site.submit_spread(tenant, SCHEDULER), range(JOBS)))
-            with self._first_round(language, "that fit"):
+            with self._first_round(language, where):
                 host.until("the starts", lambda: len(self._site.running()) >= count, pause=0.2)
             list(threads.map(lambda job: self._site.cancel(job, tenant), jobs))
         host.until("the ends", lambda: not self._site.running(), pause=0.2)
@@ -96,13 +101,14 @@ class ExternalMeasurement(Measurement):
 
 
 class TurnsMeasurement(Measurement):
-    """Plays the same jobs several times, with a second for each of their hours. In one play, every other job is external.
+    """Plays the same jobs several times, at a compressed pace. In one play, every other job is external.
 
     The queue learns run times in the first play, so that one does not count. The last shows how much plays differ.
     """
 
-    # The arrivals ask for so many times the site's GPU time.
-    LOAD = 1.2
+    HOUR_MILLIS = 400
+    # The arrivals ask for so many times the site's GPU time, so that a queue forms.
+    LOAD = 4
 
     def _steps(self, duration: int) -> dict:
         return {"starting": self._site.start, "playing": lambda: self._compare(duration)}
@@ -113,7 +119,7 @@ class TurnsMeasurement(Measurement):
         while at < duration:
             [shape] = self._workload.draw(1)
             arrivals.append((at, shape))
-            at += shape.all_gpus * shape.hours / self._workload.gpus / self.LOAD
+            at += shape.all_gpus * shape.hours * self.HOUR_MILLIS / 1000 / self._workload.gpus / self.LOAD
         process = self._site.daemon("scheduler", *python(HERE / "taking_turns.py"))
         try:
             host.until("the lease", lambda: "is active" in Path("scheduler.log").read_text())
@@ -131,7 +137,8 @@ class TurnsMeasurement(Measurement):
         for number, (at, shape) in enumerate(arrivals):
             time.sleep(max(0, began + at - time.monotonic()))
             submitted = time.monotonic()
-            jobs[self._site.submit(shape, 1000, scheduler=scheduler if number % 2 else "default")] = submitted
+            job = self._site.submit(shape, self.HOUR_MILLIS, scheduler=scheduler if number % 2 else "default")
+            jobs[job] = submitted
         patience = 10 * PROBE_SECONDS_MAX
         waits = [(self._site.await_start(job, patience) or math.inf) - since for job, since in jobs.items()]
         host.until("the ends", lambda: not self._site.running(), pause=0.2)
