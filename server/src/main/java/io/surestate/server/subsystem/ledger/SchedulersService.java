@@ -157,9 +157,9 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
             if (!api.leader().leading()) {
                 return api.leader().unary(SchedulersGrpc.getPlaceGangMethod(), request);
             }
-            // A further step places on the state of its session, and so needs no quorum.
+            // A further step places on the state of its session, and so reads none.
             return request.getStep() != 0
-                    ? search(api.reads().newest().state(), admitted, call)
+                    ? search(ClusterState.empty(), admitted, call)
                     : api.reads()
                             .linearizable()
                             .thenCompose(Callers.bound(view -> search(view.state(), admitted, call)));
