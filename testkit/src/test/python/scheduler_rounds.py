@@ -68,19 +68,46 @@ class Rounds(unittest.TestCase):
         run_round(self.cache, function, Offer(jobs), 0, placer)
         self.assertEqual(self.asked, [(0, [], []), (1, [], []), (2, ["c"], ["a"]), (3, [], []), (0, list("bcd"), [])])
 
-    def test_only_a_claim_or_the_placer_on_all_nodes_asks_for_a_turn(self):
-        claims, delegated, left, narrowed, _ = jobs = [self.job(uid, {}) for uid in "abcde"]
+    def claims_after(self, function):
+        jobs = list(self.cache.waiting.values())
+        self.decide(function, *jobs)
+        return [job._claims for job in jobs if job.uid not in self.cache.assumed]
+
+    def test_a_claim_outlasts_a_reason(self):
+        claims, _ = self.job("claims", {}), self.job("silent", {})
 
         def function(round):
             self.assertFalse(round.claim_turn(claims))
             round.leave_pending(claims, "it waits")
-            round.place_builtin(delegated)
-            round.place_builtin(left)
-            round.leave_pending(left, "not now")
-            round.place_builtin(narrowed, round.nodes)
 
-        self.decide(function, *jobs)
-        self.assertEqual([job._claims for job in jobs], [True, True, False, False, False])
+        self.assertEqual(self.claims_after(function), [True, False])
+
+    def test_the_placer_claims_turns_only_beside_built_in_jobs_and_for_a_function_without_an_order_of_its_own(self):
+        first, second = self.job("a", {}), self.job("b", {})
+
+        def delegate(round, jobs=(first, second), nodes=None):
+            for job in jobs:
+                round.place_builtin(job, nodes)
+
+        self.tell(job={"uid": "x", "spec": {"scheduler": "another"}, "status": {"phase": "JOB_PHASE_RUNNING"}})
+        self.tell(job={"uid": "y", "spec": {"scheduler": "default"}, "status": {"phase": "JOB_PHASE_FAILED"}})
+        self.assertEqual(self.claims_after(delegate), [False, False])
+
+        self.tell(job={"uid": "z", "spec": {"scheduler": "default"}, "status": {"phase": "JOB_PHASE_PENDING"}})
+        self.assertEqual(self.claims_after(delegate), [True, True])
+        for function in (
+            lambda round: (round.jobs.reverse(), delegate(round, round.jobs)),
+            lambda round: delegate(round, [second]),
+            lambda round: (delegate(round), round.leave_pending(first, "not now")),
+            lambda round: delegate(round, nodes=round.nodes),
+        ):
+            self.assertEqual(self.claims_after(function), [False, False])
+
+        def place_one(round):
+            round.place(first.tasks[0], round.nodes[0])
+            round.place_builtin(second)
+
+        self.assertEqual(self.claims_after(place_one), [True])
 
     def test_a_turn_frees_what_is_held_and_hides_other_reserved_nodes(self):
         self.tell(node={"name": "reserved", "status": {"state": "NODE_STATE_READY"}})

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable
 
 from . import _filters, messages
 from ._clock import Clock
-from ._jobs import RUNNING, PendingJob, is_schedulable, version
+from ._jobs import PENDING, RUNNING, PendingJob, is_schedulable, version
 from ._nodes import Hardware, Node
 from ._proto import enum
 from ._readings import Readings
@@ -154,6 +154,12 @@ class Cache:
 
     def is_own(self, job: messages.Job) -> bool:
         return job.spec.scheduler == self.scheduler and self._tenant in ("", job.tenant)
+
+    def has_builtin_jobs(self) -> bool:
+        """Whether a job of the built-in scheduler waits or runs."""
+        return any(
+            job.spec.scheduler == "default" and job.status.phase in (PENDING, RUNNING) for job in self.jobs.values()
+        )
 
     def _index(self, allocation: messages.Allocation) -> None:
         self._unindex(allocation)

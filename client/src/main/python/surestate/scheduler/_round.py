@@ -46,10 +46,11 @@ class Round:
         self._placer = PlacerSession(
             cache.session, placer, self._assumed, lambda job: self._gang(job) if job in self._placed else None
         )
-        self._offered = set(offer.jobs)
-        # The jobs whose turn the function has claimed, and those that it has last given to the built-in placer.
+        # This keeps their order, since the function may sort the list.
+        self._offered = dict.fromkeys(self.jobs)
+        # The jobs whose turn the function has claimed, and those that it has given to the built-in placer, in order.
         self._claimed: set[PendingJob] = set()
-        self._delegated: set[PendingJob] = set()
+        self._delegated: dict[PendingJob, None] = {}
         # The placements and evictions that are not committed.
         self._uncommitted = sum(len(gang.placements) or len(gang.evictions) for gang in cache.assumed.values())
         self._placed: dict[PendingJob, dict[tuple[str, int], messages.Placement]] = {}
@@ -149,7 +150,8 @@ class Round:
     def place_builtin(self, job: PendingJob, nodes: Iterable[Node] | None = None) -> bool:
         """Has the built-in placer place the whole job, on any nodes or on these, or leaves it pending with a reason.
 
-        Without nodes, a job that does not fit claims its turn.
+        If all jobs that a round leaves pending were passed here without nodes and in the order of `jobs`, they claim
+        their turn beside the jobs of the built-in scheduler.
         """
         self.leave_pending(job, "")
         names = None if nodes is None else tuple(dict.fromkeys(node.name for node in nodes))
@@ -161,14 +163,14 @@ class Round:
             if reason:
                 self._reasons[job] = self._misfits[request] = reason
         if names is None:
-            self._delegated.add(job)
+            self._delegated[job] = None
         return not reason
 
     def leave_pending(self, job: PendingJob, reason: str) -> None:
         """Gives back what the job's tasks have got in this round, and tells its owner why it waits."""
         self._require_offered(job)
         _require_text(reason)
-        self._delegated.discard(job)
+        self._delegated.pop(job, None)
         for placement in self._placed.pop(job, {}).values():
             self._give_back(job, placement)
         self._reasons[job] = reason
@@ -293,6 +295,13 @@ class Round:
         gang.generation, gang.attempt = job.message.generation, job.message.status.attempt
         return gang
 
+    def _leaves_the_order_to_the_queue(self) -> bool:
+        """Turns would overrule a function with an order of its own, and are of no use without built-in jobs."""
+        if not self._delegated:
+            return False
+        delegated = [job for job in self._delegated if job not in self._placed]
+        return delegated == [job for job in self._offered if job not in self._placed] and self._cache.has_builtin_jobs()
+
     def _is_complete(self, job: PendingJob) -> bool:
         """An elastic group may lack its last tasks."""
         placed = self._placed.get(job)
@@ -346,8 +355,10 @@ def run_round(
     gangs[:0] = [(PendingJob(job.message, cache.clock), current._eviction(job)) for job in current._victims]
     for job, gang in gangs:
         cache.assume(job.uid, gang)
+    if current._leaves_the_order_to_the_queue():
+        current._claimed.update(current._delegated)
     for job in offer.jobs:
-        job._claims = not job._moving and (job in current._claimed or job in current._delegated)
+        job._claims = not job._moving and job in current._claimed
         # A conflict stays the reason while it keeps the job off some nodes.
         if job.uid not in cache.assumed and not job._excluded:
             job._reason = current._reason(job)

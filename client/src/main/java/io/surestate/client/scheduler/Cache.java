@@ -1,6 +1,7 @@
 package io.surestate.client.scheduler;
 
 import io.surestate.api.JobGates;
+import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.GangPlacement;
@@ -171,6 +172,14 @@ final class Cache {
 
     boolean isOwn(Job job) {
         return job.getSpec().getScheduler().equals(scheduler) && (tenant.isEmpty() || tenant.equals(job.getTenant()));
+    }
+
+    /** Returns whether a job of the built-in scheduler waits or runs. */
+    boolean hasBuiltinJobs() {
+        return jobs.values().stream()
+                .anyMatch(job -> job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)
+                        && (job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                                || job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING));
     }
 
     private void forget(String uid) {

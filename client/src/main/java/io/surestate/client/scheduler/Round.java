@@ -46,8 +46,8 @@ public final class Round {
     private final PlacerSession placer;
     private final Set<PendingJob> claimed = new HashSet<>();
 
-    /** Holds the jobs that were last given to the built-in placer, which claims their turn. */
-    private final Set<PendingJob> delegated = new HashSet<>();
+    /** Holds the jobs that were last given to the built-in placer with all nodes, in the order of the calls. */
+    private final Set<PendingJob> delegated = new LinkedHashSet<>();
 
     private final Map<PendingJob, Map<Slot, Placement>> placed = new LinkedHashMap<>();
     private final Map<PendingJob, String> reasons = new HashMap<>();
@@ -267,7 +267,10 @@ public final class Round {
         });
     }
 
-    /** Has the built-in placer place the whole job. If it cannot, the job is left pending with the placer's reason, and claims its turn. */
+    /**
+     * Has the built-in placer place the whole job, or leaves it pending with the placer's reason. If all jobs that a round leaves pending
+     * were passed here in the order of {@link #jobs()}, they claim their turn beside the jobs of the built-in scheduler.
+     */
     public boolean placeBuiltin(PendingJob job) {
         boolean fits = placeBuiltinOn(job, List.of());
         delegated.add(job);
@@ -439,14 +442,26 @@ public final class Round {
             }
         });
         decisions.forEach(decision -> cache.assume(decision.job().uid(), decision.gang()));
+        if (leavesTheOrderToTheQueue()) {
+            claimed.addAll(delegated);
+        }
         for (PendingJob job : jobs) {
-            job.claims = Optional.of(!job.moving() && (claimed.contains(job) || delegated.contains(job)));
+            job.claims = Optional.of(!job.moving() && claimed.contains(job));
             // A conflict stays the reason while it keeps the job off some nodes.
             if (!cache.assumed().containsKey(job.uid()) && job.excluded.isEmpty()) {
                 job.reason = reason(job);
             }
         }
         return decisions;
+    }
+
+    /** Turns would overrule a function that has an order of its own, and are of no use unless the built-in scheduler has jobs. */
+    private boolean leavesTheOrderToTheQueue() {
+        return !delegated.isEmpty() && pending(delegated).equals(pending(jobs)) && cache.hasBuiltinJobs();
+    }
+
+    private List<PendingJob> pending(Collection<PendingJob> some) {
+        return some.stream().filter(job -> !placed.containsKey(job)).toList();
     }
 
     /** An elastic group may lack its last tasks. */

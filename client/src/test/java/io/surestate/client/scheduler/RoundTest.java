@@ -118,22 +118,48 @@ class RoundTest {
                 .containsExactly("0 [][]", "1 [][]", "2 [c][a]", "3 [][]", "0 [b, c, d][]");
     }
 
-    @Test
-    void onlyAClaimOrThePlacerOnAllNodesAsksForATurn() {
-        List<PendingJob> jobs = Stream.of("claims", "delegated", "left", "narrowed", "silent")
-                .map(uid -> job(uid, 1, 0, GPU))
+    private List<Boolean> claimsAfter(Consumer<Round> function) {
+        decide(function);
+        return cache.waiting().stream()
+                .filter(job -> !cache.assumed().containsKey(job.uid()))
+                .map(job -> job.claims.orElseThrow())
                 .toList();
+    }
 
-        decide(round -> {
-            assertThat(round.claimTurn(jobs.get(0))).isFalse();
-            round.leavePending(jobs.get(0), "it waits");
-            round.placeBuiltin(jobs.get(1));
-            round.placeBuiltin(jobs.get(2));
-            round.leavePending(jobs.get(2), "not now");
-            round.placeBuiltin(jobs.get(3), round.nodes());
-        });
+    @Test
+    void aClaimOutlastsAReason() {
+        PendingJob claims = job("claims", 1, 0, GPU);
+        job("silent", 1, 0, GPU);
 
-        assertThat(jobs).map(job -> job.claims.orElseThrow()).containsExactly(true, true, false, false, false);
+        assertThat(claimsAfter(round -> {
+                    assertThat(round.claimTurn(claims)).isFalse();
+                    round.leavePending(claims, "it waits");
+                }))
+                .containsExactly(true, false);
+    }
+
+    @Test
+    void thePlacerClaimsTurnsOnlyBesideBuiltInJobsAndForAFunctionWithoutAnOrderOfItsOwn() {
+        PendingJob first = job("a", 1, 0, GPU);
+        PendingJob second = job("b", 1, 0, GPU);
+        Consumer<Round> all = round -> round.jobs().forEach(round::placeBuiltin);
+        running("foreign", "another", 0);
+        assertThat(claimsAfter(all)).containsExactly(false, false);
+
+        running("built-in", "default", 1);
+        assertThat(claimsAfter(all)).containsExactly(true, true);
+        assertThat(claimsAfter(round -> List.of(second, first).forEach(round::placeBuiltin)))
+                .containsExactly(false, false);
+        assertThat(claimsAfter(round -> round.placeBuiltin(second))).containsExactly(false, false);
+        assertThat(claimsAfter(all.andThen(round -> round.leavePending(first, "not now"))))
+                .containsExactly(false, false);
+        assertThat(claimsAfter(round -> round.jobs().forEach(job -> round.placeBuiltin(job, round.nodes()))))
+                .containsExactly(false, false);
+        assertThat(claimsAfter(round -> {
+                    round.place(first.tasks().get(0), round.nodes().get(0));
+                    round.placeBuiltin(second);
+                }))
+                .containsExactly(true);
     }
 
     @Test

@@ -119,6 +119,29 @@ class TurnsAndTelemetryTest extends SchedulerFixture {
     }
 
     @Test
+    void aFunctionThatGivesThePlacerItsOwnOrderKeepsIt() throws Exception {
+        Path program = Files.writeString(directory.resolve("youngest.py"), """
+                from surestate.scheduler import run
+                run("best-fit", lambda round: [round.place_builtin(job) for job in reversed(round.jobs)])
+                """);
+        List<String> command = Library.DEBIAN_PYTHON.python(program.toString());
+        startServers(1);
+        startNodes(2);
+        List<String> running = submitNodes("running", 2, "1h");
+        running.forEach(uid -> awaitPhase(uid, JobPhase.JOB_PHASE_RUNNING));
+        List<String> waiting = List.of(
+                submit("older", "", WHOLE_NODE + ", " + FOREVER), submit("younger", "", WHOLE_NODE + ", " + FOREVER));
+        start(command, Map.of());
+        waiting.forEach(uid -> awaitReason(uid, "0 of 1 tasks fit"));
+        assertThat(waiting).noneMatch(uid -> status(uid).hasTurn());
+
+        cancel(running.get(0));
+
+        awaitPhase(waiting.get(1), JobPhase.JOB_PHASE_RUNNING);
+        assertThat(status(waiting.get(0)).getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
+    }
+
+    @Test
     void aTurnThatTheFunctionDeclinesGoesToTheNextJob() throws Exception {
         Path program = Files.writeString(directory.resolve("declines.py"), """
                 from surestate.scheduler import run
