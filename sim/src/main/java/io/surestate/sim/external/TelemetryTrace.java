@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The readings that the nodes of a replay give to a user's scheduler.
@@ -39,6 +40,8 @@ public record TelemetryTrace(List<Timed> readings) {
     public static TelemetryTrace read(Path file, TraceBounds bounds) throws IOException {
         List<Timed> readings = new ArrayList<>();
         try (TraceTable table = TraceTable.open(file, bounds, "time", "node", String.join("|", FIGURES))) {
+            table.allowOnly(
+                    Stream.concat(Stream.of("time", "node"), FIGURES.stream()).toList());
             for (Optional<TraceRow> next = table.next(); next.isPresent(); next = table.next()) {
                 TraceRow row = next.get();
                 if (readings.size() == READINGS_MAX) {

@@ -116,6 +116,19 @@ public final class TraceTable implements AutoCloseable {
         return columns.contains(column);
     }
 
+    /**
+     * Refuses further named columns, for a table in which a misspelt optional one would go unnoticed. Call it before the first row.
+     *
+     * @throws TraceException it has another column
+     */
+    public void allowOnly(List<String> known) {
+        for (String column : columns) {
+            if (!column.isEmpty() && !known.contains(column)) {
+                throw lines.wrong("column", column, "one of " + String.join(", ", known));
+            }
+        }
+    }
+
     private String[] allCells(String line) {
         String[] cells = cells(lines, line, separator);
         if (cells.length != columns.size()) {

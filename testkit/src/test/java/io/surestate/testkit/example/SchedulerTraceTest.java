@@ -161,6 +161,9 @@ class SchedulerTraceTest {
         assertThat(simulate(options, library.byTelemetry("cooling")).err()).contains("gpu-7", "such as node-00000");
         Files.writeString(readings, "time,node,power\n0,node-00000,700\n");
         assertThat(simulate(options, library.byTelemetry("cooling")).err()).contains("readings.csv:2: power", "0-200");
+        Files.writeString(readings, "time,node,load,temprature,\n0,node-00000,1,90,\n");
+        assertThat(simulate(options, library.byTelemetry("cooling")).err())
+                .contains("readings.csv:1: column", "temprature", "temperature");
     }
 
     @Test
