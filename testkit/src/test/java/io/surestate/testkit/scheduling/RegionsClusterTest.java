@@ -193,6 +193,21 @@ class RegionsClusterTest {
     }
 
     @Test
+    @Order(1)
+    void aPortalKeepsItsPeopleApartInAPeer() throws IOException {
+        InProcessSsctl hub = east.as("CN=hub,OU=research,O=portal");
+        hub.succeed("--on-behalf-of carol " + RUN + "--name hers --regions west" + script("hers"));
+
+        awaitOutput(() -> hub.succeed("--on-behalf-of carol job logs hers"), "west");
+        assertThat(west.admin("job get hers.east --tenant guests")).contains("region:east:portal:hub:carol");
+        for (String command : List.of("job logs hers", "job cancel hers", "job requeue hers")) {
+            assertThat(hub.run("--on-behalf-of dave " + command).err()).contains("PERMISSION_DENIED");
+        }
+        hub.succeed("--on-behalf-of carol job cancel hers");
+        awaitOutput(() -> hub.succeed("job get hers"), "Phase: +CANCELLED");
+    }
+
+    @Test
     @Order(2)
     void aJobThatEndsInACutOffRegionAndLeavesItsHistoryRunsOnce() throws IOException {
         east.alice(RUN + "--name cut --regions west,north" + script("cut"));
