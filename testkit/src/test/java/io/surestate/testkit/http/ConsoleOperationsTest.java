@@ -296,12 +296,12 @@ class ConsoleOperationsTest {
                 .at("/tasks/0/node")
                 .asText();
         browser.follow(node);
-        browser.awaitText("main", "8 of 8 devices", "resnet", "Highest temperature 70 °C");
+        browser.awaitText("main", "8 of 8 devices", "resnet", "Highest temperature 70 °C", "Busiest network interface");
         act("cordon", MARKUP);
         browser.awaitText("section", "Cordoned " + MARKUP);
         assertThat(browser.run("return document.querySelectorAll('.charts canvas').length")
                         .asInt())
-                .isEqualTo(6);
+                .isEqualTo(7);
         browser.screenshot("node");
         act("uncordon", "");
         awaitValue("/v1/nodes/" + node, "/status/cordon/reason", "");
