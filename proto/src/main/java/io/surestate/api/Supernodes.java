@@ -2,6 +2,7 @@ package io.surestate.api;
 
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
+import java.util.regex.Pattern;
 
 /** The topology levels within which accelerators of different nodes reach each other's memory. Pure. */
 public final class Supernodes {
@@ -11,7 +12,18 @@ public final class Supernodes {
     /** The level of Ascend's SuperPoDs, and of the supernodes that operators declare. */
     public static final String SUPERNODE = "supernode";
 
+    private static final int UUID_LENGTH = 36;
+    private static final Pattern DISCOVERED =
+            Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}\\.\\d+");
+
     private Supernodes() {}
+
+    /** Returns the cluster UUID of a discovered NVLink domain, which is named {@code UUID.CLIQUE}. Any other name stands for itself. */
+    public static String nvlinkCluster(String domain) {
+        return domain.length() > UUID_LENGTH && DISCOVERED.matcher(domain).matches()
+                ? domain.substring(0, UUID_LENGTH)
+                : domain;
+    }
 
     /** The name of the node's NVLink domain; empty = none. */
     public static String nvlinkDomain(NodeSpec node) {

@@ -93,6 +93,17 @@ class SupernodesTest {
     }
 
     @Test
+    void theCliquesOfOneClusterRunOutOfChannelsTogether() {
+        String rack = "00000000-0000-0000-0000-00000000000a.";
+        nodes(rack + 1, 2, "n1");
+        cluster.run(job("t", "holder", 2, 4, HOUR));
+        nodes(rack + 2, 2, "n2");
+        cluster.run(job("t", "waits", 2, 1, HOUR));
+
+        assertThat(cluster.waitReason("waits")).isEqualTo("IMEX_CHANNEL " + rack + 2);
+    }
+
+    @Test
     void aJobTakesADomainThatHasAChannel() {
         nodes("a", 2, "n1");
         cluster.run(job("t", "holder", 2, 1, HOUR));

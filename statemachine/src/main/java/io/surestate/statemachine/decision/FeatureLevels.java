@@ -315,6 +315,9 @@ public final class FeatureLevels {
     /** The role {@code portal} exists. */
     public static final int PORTALS = 13;
 
+    /** IMEX channels are counted for each cluster UUID, and follow a node that joins another. */
+    public static final int CLUSTER_CHANNELS = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

@@ -17,6 +17,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
@@ -191,6 +192,7 @@ final class SpareFailover {
     static boolean usable(StateTransaction txn, JobEntry entry, Allocation allocation) {
         NodeEntry node = txn.state().node(allocation.getNode()).orElseThrow();
         return node.schedulable()
+                && ImexChannels.isStillRight(txn.state(), allocation)
                 && JobAllocations.hasReadyDevices(txn, node, allocation)
                 && (!txn.hasLevel(FeatureLevels.ATTESTATION)
                         || Verdicts.permits(node, entry.job().getSpec(), txn.timeMillis()))
@@ -205,6 +207,7 @@ final class SpareFailover {
         boolean ofCluster = txn.state().consumables().nominable().covers(ConsumableTable.of(like.getClaim()));
         if (node.cordoned()
                 || !ofCluster
+                || !ImexChannels.isStillRight(txn.state(), like)
                 || !fitsDomains(txn, like, DomainAmount::nominable)
                 || !node.nominable().covers(Amounts.of(like.getClaim()))) {
             return false;

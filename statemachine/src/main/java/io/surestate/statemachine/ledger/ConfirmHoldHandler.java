@@ -21,6 +21,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.job.JobAllocations;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -118,6 +119,15 @@ public final class ConfirmHoldHandler {
         }
         if (unhealthy.isPresent()) {
             conflicts.quarantined(allocation.getNode(), unhealthy.get().getOrdinal());
+            return;
+        }
+        if (!ImexChannels.isStillRight(txn.state(), allocation)) {
+            conflicts.add(
+                    ConflictKind.CONFLICT_KIND_NODE,
+                    allocation.getNode(),
+                    "IMEX channel",
+                    Integer.toString(allocation.getImexChannel().getNumber()),
+                    "the one that only its job has in the node's NVLink domain");
             return;
         }
         for (DomainAmount amount : txn.state().domains().of(node.node())) {

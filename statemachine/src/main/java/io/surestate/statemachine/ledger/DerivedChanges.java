@@ -11,6 +11,7 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
@@ -133,7 +134,7 @@ public final class DerivedChanges {
         }
     }
 
-    /** Releases spares on lost or draining nodes. */
+    /** Releases spares on lost or draining nodes, and those whose IMEX channel has become wrong. */
     private static void dropUselessSpares(StateTransaction txn, String name) {
         NodeEntry node = entry(txn, name);
         boolean lost = node.node().getStatus().getState() == NodeState.NODE_STATE_LOST;
@@ -141,6 +142,10 @@ public final class DerivedChanges {
             node.allocations().stream()
                     .filter(AllocationStates::isSpare)
                     .forEach(allocation -> txn.release(allocation, "node " + name + (lost ? " lost" : " is drained")));
+        } else {
+            node.allocations().stream()
+                    .filter(one -> AllocationStates.isSpare(one) && !ImexChannels.isStillRight(txn.state(), one))
+                    .forEach(one -> txn.release(one, "node " + name + " has joined another NVLink domain"));
         }
     }
 

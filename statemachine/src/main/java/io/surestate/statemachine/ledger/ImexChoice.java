@@ -13,16 +13,22 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ImexChannels;
+import io.surestate.statemachine.state.JobChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.JobState;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
 /** Chooses the IMEX channel of one gang in each NVLink domain of its placements. Single use. */
 final class ImexChoice {
+    private static final BinaryOperator<Node> NARROWER =
+            BinaryOperator.minBy(Comparator.comparingInt(node -> node.getSpec().getImexChannels()));
+
     private final Map<String, Integer> byDomain = new TreeMap<>();
 
     private ImexChoice() {}
@@ -39,14 +45,28 @@ final class ImexChoice {
         boolean grows = !narrowest.isEmpty()
                 && (entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                         || entry.state() == JobState.NOMINATED_IN_PLACE);
-        Map<String, Integer> used = grows ? ImexChannels.usedBy(state, entry) : new TreeMap<>();
+        JobChannels used = grows ? JobChannels.of(state, entry) : JobChannels.none(state);
+        Map<String, Node> ofScope = new TreeMap<>();
+        narrowest.forEach((domain, node) -> ofScope.merge(ImexChannels.scope(state, domain), node, NARROWER));
+        String uid = entry.job().getUid();
         narrowest.forEach((domain, node) -> {
+            OptionalInt joined = used.in(domain);
+            if (joined.isEmpty() && grows && txn.hasLevel(FeatureLevels.CLUSTER_CHANNELS)) {
+                // A hold of the job may have a channel there.
+                joined = ImexChannels.heldBy(state, uid, domain);
+            }
+            Optional<Allocation> rival = used.rivalIn(domain);
             int channels = node.getSpec().getImexChannels();
-            Integer joined = used.get(domain);
-            int number = joined != null ? joined : choose(state, entry.job().getUid(), domain, channels);
-            if (ImexChannels.offers(channels, number)) {
+            int number = joined.orElseGet(() -> choose(
+                    state,
+                    uid,
+                    domain,
+                    ofScope.getOrDefault(ImexChannels.scope(state, domain), node)
+                            .getSpec()
+                            .getImexChannels()));
+            if (rival.isEmpty() && ImexChannels.offers(channels, number)) {
                 choice.byDomain.put(domain, number);
-            } else if (joined != null) {
+            } else if (rival.isEmpty() && joined.isPresent()) {
                 conflicts.add(
                         ConflictKind.CONFLICT_KIND_NODE,
                         node.getName(),
@@ -58,14 +78,15 @@ final class ImexChoice {
                         node.getName(),
                         "IMEX channels",
                         new Conflicts.Amount(1, 0),
-                        state.imexHolders(domain).get(0),
+                        rival.orElseGet(
+                                () -> ImexChannels.holders(state, domain).get(0)),
                         state.revision());
             }
         });
         return choice;
     }
 
-    /** All tasks of a domain must use one channel, so a single agent that can assign none leaves them the shared one. */
+    /** All tasks of a scope must use one channel, so a single agent that can assign none leaves them the shared one. */
     private static int choose(ClusterState state, String uid, String domain, int channels) {
         if (!ImexChannels.offers(channels, ImexChannels.SHARED + 1)) {
             return ImexChannels.SHARED;
@@ -83,11 +104,7 @@ final class ImexChoice {
             state.node(placement.getNode()).map(NodeEntry::node).ifPresent(node -> {
                 String domain = domain(node, placement.getClaim());
                 if (!domain.isEmpty()) {
-                    nodes.merge(
-                            domain,
-                            node,
-                            BinaryOperator.minBy(
-                                    Comparator.comparingInt(one -> one.getSpec().getImexChannels())));
+                    nodes.merge(domain, node, NARROWER);
                 }
             });
         }

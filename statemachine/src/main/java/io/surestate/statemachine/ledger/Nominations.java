@@ -12,6 +12,7 @@ import io.surestate.statemachine.job.RetainedAttachments;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.Verdicts;
@@ -175,6 +176,7 @@ final class Nominations {
         return isUnobtainable(node, nomination)
                 || isUnrated(txn.state(), node, nomination)
                 || !JobAllocations.hasReadyDevices(txn, node, nomination)
+                || !ImexChannels.isStillRight(txn.state(), nomination)
                 || lacksVerdict(txn, node, nomination);
     }
 

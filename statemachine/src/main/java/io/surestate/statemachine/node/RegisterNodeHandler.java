@@ -194,6 +194,7 @@ public final class RegisterNodeHandler {
         Node node = txn.put(heard);
         PoolMembership.learn(txn, before, node);
         reports.apply(txn, hello.getNodeName(), hello.getInventoryList());
+        MovedChannels.follow(txn, hello.getNodeName());
         return Outcomes.node(node);
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.statemachine.state.value.AllocationStates;
@@ -14,7 +15,7 @@ import org.pcollections.TreePSet;
 
 /**
  * Secondary index of allocations: by hold, name, nominated job, spares of a job, use of cluster-wide resources, and the
- * NVLink domain of an IMEX channel. Immutable.
+ * cluster UUID of an IMEX channel. Immutable.
  *
  * @param entries by owner, then by node, then by id
  * @param labelBytes is the estimated heap of the labels of all allocations
@@ -48,8 +49,8 @@ record AllocationIndex(TreePSet<Entry> entries, long labelBytes) {
         return "spares/" + jobUid;
     }
 
-    static String ofImexDomain(String domain) {
-        return "imex/" + domain;
+    static String ofImexCluster(String domain) {
+        return "imex/" + Supernodes.nvlinkCluster(domain);
     }
 
     /** Allocations that use a cluster-wide resource. */
@@ -71,7 +72,7 @@ record AllocationIndex(TreePSet<Entry> entries, long labelBytes) {
             }
         }
         if (allocation.hasImexChannel()) {
-            keys.add(ofImexDomain(allocation.getImexChannel().getDomain()));
+            ImexChannels.domainsOf(allocation).forEach(domain -> keys.add(ofImexCluster(domain)));
         }
         return keys;
     }

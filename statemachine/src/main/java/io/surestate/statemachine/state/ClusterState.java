@@ -283,14 +283,14 @@ public final class ClusterState {
         return owned(AllocationIndex.ofSpares(jobUid));
     }
 
-    /** Returns the live allocations with an IMEX channel of this NVLink domain, by node, then by id. */
+    /** Returns the live allocations with an IMEX channel in this NVLink domain's cluster UUID, by node, then by id. */
     public List<Allocation> imexHolders(String domain) {
-        return owned(AllocationIndex.ofImexDomain(domain));
+        return owned(AllocationIndex.ofImexCluster(domain));
     }
 
     /** Returns the number of {@link #imexHolders} without reading them. */
     public int imexHolderCount(String domain) {
-        return nodes.byOwner().of(AllocationIndex.ofImexDomain(domain)).size();
+        return nodes.byOwner().of(AllocationIndex.ofImexCluster(domain)).size();
     }
 
     private List<Allocation> owned(String owner) {

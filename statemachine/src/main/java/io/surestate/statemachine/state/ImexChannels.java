@@ -6,19 +6,19 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ImexChannel;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.statemachine.state.value.JobState;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
- * Which IMEX channels of an NVLink domain are taken. A channel is part of each GPU allocation of its job in the domain, so
+ * Says which IMEX channels are taken. A channel is part of each GPU allocation of its job in a {@linkplain #scope scope}, so
  * it is free again with the last of them. Channel 0 is never taken: all other GPU tasks share it. Pure.
  */
 public final class ImexChannels {
@@ -40,42 +40,82 @@ public final class ImexChannels {
         return group.getResources().getDevicesCount() > 0 || group.getAllDevices();
     }
 
+    /** Returns where the channels of a domain are counted. That is its cluster UUID, since the cliques of one can change under running tasks. */
+    public static String scope(ClusterState state, String domain) {
+        return countsByCluster(state) ? Supernodes.nvlinkCluster(domain) : domain;
+    }
+
+    static boolean countsByCluster(ClusterState state) {
+        return state.meta().getFeatureLevel() >= FeatureLevels.CLUSTER_CHANNELS;
+    }
+
+    /** Returns the allocations with a channel in the domain's scope. */
+    public static List<Allocation> holders(ClusterState state, String domain) {
+        List<Allocation> ofCluster = state.imexHolders(domain);
+        return countsByCluster(state)
+                ? ofCluster
+                : ofCluster.stream()
+                        .filter(holder -> holder.getImexChannel().getDomain().equals(domain))
+                        .toList();
+    }
+
+    /** Returns the domains in whose scopes an allocation with a channel holds it. */
+    static List<String> domainsOf(Allocation holder) {
+        ImexChannel channel = holder.getImexChannel();
+        return channel.getMovedTo().isEmpty()
+                ? List.of(channel.getDomain())
+                : List.of(channel.getDomain(), channel.getMovedTo());
+    }
+
+    /** Returns the NVLink domain that the allocation's node is in now, or an empty name. */
+    public static String presentDomain(ClusterState state, Allocation allocation) {
+        return Supernodes.nvlinkDomain(
+                state.node(allocation.getNode()).orElseThrow().node().getSpec());
+    }
+
     /** The lowest channel that no allocation holds. A node may have fewer channels. */
     public static int lowestFree(ClusterState state, String domain) {
         BitSet taken = new BitSet();
-        state.imexHolders(domain)
+        holders(state, domain)
                 .forEach(holder -> taken.set(holder.getImexChannel().getNumber()));
         return taken.nextClearBit(SHARED + 1);
     }
 
-    /** A channel that some allocation of the job holds, of whichever attempt and in whichever state. */
+    /** Returns a channel that only the job holds, with an allocation of whichever attempt and in whichever state. */
     public static OptionalInt heldBy(ClusterState state, String jobUid, String domain) {
-        return state.imexHolders(domain).stream()
+        return holders(state, domain).stream()
                 .filter(holder -> holder.getTask().getJobUid().equals(jobUid))
                 .mapToInt(holder -> holder.getImexChannel().getNumber())
+                .distinct()
+                .filter(number -> rival(state, jobUid, domain, number).isEmpty())
                 .findFirst();
     }
 
-    /** By domain, the channel that a job's tasks and spares use or have kept, and that those which join it must use too. */
-    public static Map<String, Integer> usedBy(ClusterState state, JobEntry entry) {
-        Map<String, Integer> used = new TreeMap<>();
-        Stream.concat(
-                        entry.state() == JobState.NOMINATED_IN_PLACE
-                                ? state.nominatedFor(entry.job().getUid()).stream()
-                                : entry.tasks().stream()
-                                        .flatMap(task ->
-                                                state.allocation(task.getNode(), task.getAllocationId()).stream()),
-                        state.sparesOf(entry.job().getUid()).stream())
-                .filter(allocation -> allocation.getClaim().getDevicesCount() > 0)
-                .forEach(allocation -> used.putIfAbsent(
-                        allocation.hasImexChannel()
-                                ? allocation.getImexChannel().getDomain()
-                                : Supernodes.nvlinkDomain(state.node(allocation.getNode())
-                                        .orElseThrow()
-                                        .node()
-                                        .getSpec()),
-                        allocation.getImexChannel().getNumber()));
-        return used;
+    /** Returns an allocation of another job that holds this channel in the domain's scope. */
+    public static Optional<Allocation> rival(ClusterState state, String jobUid, String domain, int number) {
+        return holders(state, domain).stream()
+                .filter(holder -> holder.getImexChannel().getNumber() == number
+                        && !holder.getTask().getJobUid().equals(jobUid))
+                .findFirst();
+    }
+
+    /**
+     * Returns whether a task may still start with the channel of this allocation. It may not if the node has since joined a cluster UUID in
+     * which another job has that channel, or its own job has another.
+     */
+    public static boolean isStillRight(ClusterState state, Allocation allocation) {
+        if (!countsByCluster(state) || allocation.getClaim().getDevicesCount() == 0 || !allocation.hasTask()) {
+            return true;
+        }
+        ImexChannel channel = allocation.getImexChannel();
+        if (allocation.hasImexChannel() && channel.getMovedTo().isEmpty()) {
+            return true;
+        }
+        String uid = allocation.getTask().getJobUid();
+        String domain = allocation.hasImexChannel() ? channel.getMovedTo() : presentDomain(state, allocation);
+        return holders(state, domain).stream()
+                .allMatch(holder -> holder.getTask().getJobUid().equals(uid)
+                        == (holder.getImexChannel().getNumber() == channel.getNumber()));
     }
 
     /** Whether a node with this many channels can run a task that uses this one. */
@@ -83,10 +123,13 @@ public final class ImexChannels {
         return number == SHARED || number < channels;
     }
 
-    /** Finds channels that two jobs hold, and jobs whose tasks could not reach each other. Walks the whole state. */
+    /**
+     * Finds channels that two jobs hold, and jobs whose tasks could not reach each other. It compares within the domain for which a channel was
+     * chosen, since allocations from below {@link FeatureLevels#CLUSTER_CHANNELS} may live on. It walks the whole state.
+     */
     static List<String> problems(ClusterState state) {
         List<String> found = new ArrayList<>();
-        Map<ImexChannel, String> jobs = new LinkedHashMap<>();
+        Map<List<Object>, String> jobs = new LinkedHashMap<>();
         Map<String, List<Allocation>> holders = new TreeMap<>();
         Map<List<String>, Integer> bound = new LinkedHashMap<>();
         for (NodeEntry node : state.nodes()) {
@@ -96,9 +139,11 @@ public final class ImexChannels {
                 }
                 ImexChannel channel = allocation.getImexChannel();
                 String uid = allocation.getTask().getJobUid();
-                holders.computeIfAbsent(channel.getDomain(), domain -> new ArrayList<>())
-                        .add(allocation);
-                String first = jobs.computeIfAbsent(channel, same -> uid);
+                domainsOf(allocation)
+                        .forEach(domain -> holders.computeIfAbsent(
+                                        Supernodes.nvlinkCluster(domain), first -> new ArrayList<>())
+                                .add(allocation));
+                String first = jobs.computeIfAbsent(List.of(channel.getDomain(), channel.getNumber()), same -> uid);
                 if (!first.equals(uid)) {
                     found.add("IMEX channel " + channel.getNumber() + " of " + channel.getDomain() + " is held by jobs "
                             + first + " and " + uid);

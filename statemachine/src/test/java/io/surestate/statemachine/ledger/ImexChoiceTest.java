@@ -6,15 +6,12 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.GangPlacement;
-import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.PlanConflict;
-import io.surestate.api.v1.PlanResult;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
-import io.surestate.statemachine.fixture.Placer;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
 import io.surestate.statemachine.state.Change;
@@ -23,46 +20,11 @@ import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.StateLoader;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The fixture checks after each command that no channel is held by two jobs. */
-class ImexChoiceTest {
-    private final TestCluster cluster = TestCluster.with();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
-
+class ImexChoiceTest extends ImexCluster {
     private void raiseLevel() {
         cluster.run(Commands.raiseLevel(FeatureLevels.IMEX_CHANNELS));
-    }
-
-    /** The fixture fills nodes in the order of their names. */
-    private void node(String name, int gpus, String domain, int channels) {
-        Hello.Builder hello = Plans.accelerated(name, gpus);
-        hello.getSpecBuilder()
-                .setImexChannels(channels)
-                .addDomainsBuilder()
-                .setLevel("nvlink")
-                .setName(domain);
-        cluster.run(Commands.register(hello));
-    }
-
-    private static JobSpec.Builder gpus(int tasks) {
-        return Commands.accelerated(tasks, 1, "").toBuilder();
-    }
-
-    private String start(String name, JobSpec.Builder spec) {
-        return cluster.start(name, spec.build()).getUid();
-    }
-
-    private List<Allocation> allocations(String uid) {
-        return cluster.state().nodes().stream()
-                .flatMap(node -> node.allocations().stream())
-                .filter(allocation -> allocation.getTask().getJobUid().equals(uid))
-                .toList();
     }
 
     private List<String> channels(String uid) {
@@ -71,10 +33,6 @@ class ImexChoiceTest {
                         + allocation.getImexChannel().getDomain()
                         + allocation.getImexChannel().getNumber())
                 .toList();
-    }
-
-    private PlanResult commit(String uid) {
-        return cluster.run(Commands.plan(Placer.place(cluster.state(), uid))).getPlan();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.surestate.testkit.sim;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
@@ -8,6 +10,9 @@ import java.util.Random;
  * backs up the other. Not thread-safe.
  */
 final class NodeFaults {
+    private static final int REPARTITIONS = 4;
+    private static final int CLIQUES = 3;
+
     private final SimWorld world;
     private final Faults faults;
     private final Random random;
@@ -20,7 +25,7 @@ final class NodeFaults {
 
     /** One of each, as often as it is listed. */
     List<Runnable> kinds() {
-        return List.of(
+        List<Runnable> kinds = new ArrayList<>(List.of(
                 () -> cut(anyServer(), any()),
                 () -> cutOneWay(anyServer(), any()),
                 () -> killAgent(any()),
@@ -32,7 +37,12 @@ final class NodeFaults {
                 () -> copy(any()),
                 () -> turnDevice(any()),
                 () -> changeDevices(any()),
-                () -> any().breakStream());
+                () -> any().breakStream()));
+        if (world.settings().has(SimFeature.IMEX_CHANNELS) && world.settings().has(SimFeature.CLIQUE_CHANGES)) {
+            kinds.addAll(Collections.nCopies(
+                    REPARTITIONS, () -> repartition(any().hardware().rack())));
+        }
+        return kinds;
     }
 
     private SimNode any() {
@@ -121,6 +131,17 @@ final class NodeFaults {
         node.hardware().keep(kept);
         node.breakStream();
         faults.later(() -> mendHardware(node));
+    }
+
+    /** Each node of the rack gets some clique, and its agent says hello again. */
+    private void repartition(int rack) {
+        world.events().note("repartition " + rack);
+        for (SimNode node : world.nodes()) {
+            if (node.hardware().rack() == rack) {
+                node.hardware().joinClique(random.nextInt(CLIQUES));
+                node.breakStream();
+            }
+        }
     }
 
     void mendHardware(SimNode node) {

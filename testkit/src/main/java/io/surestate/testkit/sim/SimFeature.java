@@ -47,5 +47,7 @@ public enum SimFeature {
     /** Several principals lease the same few devices, renew their leases, and try to end those of the others. */
     LEASES,
     /** The jobs of the external schedulers claim turns in the built-in queue, which are taken, declined and missed. */
-    TURNS
+    TURNS,
+    /** The racks of {@link #IMEX_CHANNELS} are repartitioned into other cliques under running jobs, and merged again. */
+    CLIQUE_CHANGES
 }

@@ -12,6 +12,7 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +28,7 @@ final class SimHardware {
     private final TreeSet<Integer> ill = new TreeSet<>();
     private int there;
     private boolean nvlink;
+    private int clique;
     private String ports = "";
 
     SimHardware(String hostname, int cores, int devices, boolean rated) {
@@ -46,6 +48,15 @@ final class SimHardware {
         nvlink = true;
     }
 
+    /** Returns which of the two cluster UUIDs it has. */
+    int rack() {
+        return Math.floorMod(hostname.hashCode(), 2);
+    }
+
+    void joinClique(int id) {
+        clique = id;
+    }
+
     /** Jobs can then reserve named ports. */
     void offerPorts() {
         ports = "20000-20099";
@@ -63,9 +74,10 @@ final class SimHardware {
         }
     }
 
-    /** Restores all devices; returns whether anything changed. */
+    /** Restores all devices and the clique; returns whether anything changed. */
     boolean mend() {
-        boolean changed = there != devices || !ill.isEmpty();
+        boolean changed = there != devices || !ill.isEmpty() || clique != 0;
+        clique = 0;
         there = devices;
         ill.clear();
         return changed;
@@ -83,11 +95,10 @@ final class SimHardware {
                 .build();
         NodeSpec.Builder all = (rated ? SimBudgets.rated(spec) : spec).toBuilder();
         if (nvlink) {
-            int domain = Math.floorMod(hostname.hashCode(), 2);
-            all.setImexChannels(2 + domain)
+            all.setImexChannels(2 + rack())
                     .addDomainsBuilder()
                     .setLevel(Supernodes.NVLINK)
-                    .setName("clique-" + domain);
+                    .setName(new UUID(0, 1L + rack()) + "." + clique);
         }
         return all.build();
     }

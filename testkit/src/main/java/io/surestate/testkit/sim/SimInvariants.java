@@ -17,6 +17,7 @@ import io.surestate.statemachine.state.query.ReadyReplicas;
 import io.surestate.testkit.check.AccountRules;
 import io.surestate.testkit.check.AppliedHistory;
 import io.surestate.testkit.check.BudgetRules;
+import io.surestate.testkit.check.ChannelRules;
 import io.surestate.testkit.check.ClassLimitRules;
 import io.surestate.testkit.check.ElasticRules;
 import io.surestate.testkit.check.EntryRules;
@@ -59,6 +60,7 @@ final class SimInvariants {
     private final HoldRules holds = new HoldRules();
     private final LeaseRules leases = new LeaseRules();
     private final ElasticRules elastic;
+    private final ChannelRules channels;
     private final TreeMap<Long, ClusterState> recent = new TreeMap<>();
     private final Map<String, Long> revisions = new TreeMap<>();
     private final Map<String, Long> watched = new TreeMap<>();
@@ -72,6 +74,7 @@ final class SimInvariants {
     SimInvariants(SimWorld world) {
         this.world = world;
         this.elastic = new ElasticRules(rare -> world.events().count(rare));
+        this.channels = new ChannelRules(rare -> world.events().count(rare));
     }
 
     BudgetRules budgets() {
@@ -148,6 +151,7 @@ final class SimInvariants {
         expectNone(limits.add(world.oracle().entry(entry.revision()), entry));
         expectNone(elastic.add(world.oracle().entry(entry.revision()), entry));
         expectNone(leases.add(entry));
+        expectNone(channels.add(entry));
         expectNone(gates.add(entry));
         expectNone(losses.add(entry));
         expectNone(services.add(world.oracle().entry(entry.revision()), entry));

@@ -178,6 +178,23 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void channelsStayApartWhileCliquesChange() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, Integer.getInteger("cliqueSeeds", 8))
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(
+                                SimFeature.IMEX_CHANNELS,
+                                SimFeature.CLIQUE_CHANGES,
+                                SimFeature.STALLS,
+                                SimFeature.ELASTIC_GANGS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen).contains("clique-change-under-channel");
+    }
+
+    @Test
+    @Tag("simulation")
     void elasticGangsLoseTheirFirstTaskOrASlice() {
         assertReached(
                 SimSettings::withoutSchedulers, "restart-for-first-task", "broken-slice-released", "max-domain-wait");

@@ -8,17 +8,21 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ImexChannels;
+import io.surestate.statemachine.state.JobChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Finds the nodes on which the ledger would refuse a job for want of an IMEX channel. Not thread-safe. */
 public final class ImexShortage {
-    /** Maps each NVLink domain to the smallest number of channels among its nodes that can assign any. */
+    /** Maps each cluster UUID, or declared NVLink domain, to the smallest number of channels among its nodes that can assign any. */
     private final Map<String, Integer> fewestChannels = new TreeMap<>();
 
     private long filterAtRevision = -1;
@@ -29,9 +33,13 @@ public final class ImexShortage {
         for (NodeEntry entry : state.nodes()) {
             NodeSpec node = entry.node().getSpec();
             if (assigns(node)) {
-                fewestChannels.merge(Supernodes.nvlinkDomain(node), node.getImexChannels(), Math::min);
+                fewestChannels.merge(cluster(node), node.getImexChannels(), Math::min);
             }
         }
+    }
+
+    private static String cluster(NodeSpec node) {
+        return Supernodes.nvlinkCluster(Supernodes.nvlinkDomain(node));
     }
 
     private static boolean assigns(NodeSpec node) {
@@ -65,16 +73,23 @@ public final class ImexShortage {
         if (!ImexChannels.areNeededBy(entry.job().getSpec())) {
             return scope;
         }
-        Map<String, Integer> used = ImexChannels.usedBy(state, entry);
+        JobChannels used = JobChannels.of(state, entry);
         Map<String, String> exhausted =
                 filterFor(state, entry.job()).map(ImexFilter::domains).orElse(Collections.emptySortedMap());
-        if (exhausted.isEmpty() && used.values().stream().allMatch(number -> number == ImexChannels.SHARED)) {
+        if (exhausted.isEmpty() && used.areAllShared()) {
             return scope;
         }
+        Map<String, OptionalInt> own = new TreeMap<>();
+        Map<String, Boolean> contested = new TreeMap<>();
         return scope.filter(name -> {
             NodeSpec node = state.node(name).orElseThrow().node().getSpec();
-            Integer own = used.get(Supernodes.nvlinkDomain(node));
-            return own == null ? !exhausted.containsKey(name) : ImexChannels.offers(node.getImexChannels(), own);
+            String domain = Supernodes.nvlinkDomain(node);
+            OptionalInt number = own.computeIfAbsent(domain, used::in);
+            return number.isEmpty()
+                    ? !exhausted.containsKey(name)
+                    : ImexChannels.offers(node.getImexChannels(), number.getAsInt())
+                            && !contested.computeIfAbsent(
+                                    domain, first -> used.rivalIn(first).isPresent());
         });
     }
 
@@ -91,27 +106,32 @@ public final class ImexShortage {
                         .isPresent()
                 && last.getPlacementsList().stream()
                         .flatMap(task -> state.node(task.getNode()).stream())
-                        .map(node -> Supernodes.nvlinkDomain(node.node().getSpec()))
+                        .map(node -> cluster(node.node().getSpec()))
                         .distinct()
                         .anyMatch(domain -> state.imexHolderCount(domain) + gangs
                                 >= fewestChannels.getOrDefault(domain, Integer.MAX_VALUE) - 1);
     }
 
     private Optional<ImexFilter> exhausted(ClusterState state) {
-        Map<String, Integer> lowestFree = new TreeMap<>();
-        fewestChannels.forEach((domain, channels) -> {
-            if (state.imexHolderCount(domain) >= channels - 1) {
-                lowestFree.put(domain, ImexChannels.lowestFree(state, domain));
+        Set<String> crowded = new TreeSet<>();
+        fewestChannels.forEach((cluster, channels) -> {
+            if (state.imexHolderCount(cluster) >= channels - 1) {
+                crowded.add(cluster);
             }
         });
-        if (lowestFree.isEmpty()) {
+        if (crowded.isEmpty()) {
             return Optional.empty();
         }
+        Map<String, Integer> lowestFree = new TreeMap<>();
         SortedMap<String, String> domains = new TreeMap<>();
         for (NodeEntry entry : state.nodes()) {
             NodeSpec node = entry.node().getSpec();
             String domain = Supernodes.nvlinkDomain(node);
-            int next = lowestFree.getOrDefault(domain, ImexChannels.SHARED);
+            int next = lowestFree.computeIfAbsent(
+                    domain,
+                    first -> crowded.contains(cluster(node))
+                            ? ImexChannels.lowestFree(state, first)
+                            : ImexChannels.SHARED);
             if (assigns(node) && !ImexChannels.offers(node.getImexChannels(), next)) {
                 domains.put(entry.node().getName(), domain);
             }
