@@ -172,7 +172,7 @@ public final class NodeGet extends ClusterCommand {
 
     private static String probation(Quarantine device, Ages ages) {
         String end = ages.until(device.getUntilMillis());
-        return end.equals("over") ? "over" : "over " + end;
+        return device.getServed() || end.equals("over") ? "over" : "over " + end + ", or at an uncordon";
     }
 
     private static void health(Table table, NodeHealth health, Ages ages) {

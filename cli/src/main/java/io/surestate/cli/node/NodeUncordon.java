@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         description = {
             "Mark cordoned nodes schedulable again.",
-            "This also resets a node's count of repairs. A node whose health check still fails stays cordoned, and its"
+            "This also ends the probations of a node's devices, and resets its count of repairs. A node whose health check still fails stays cordoned, and its"
                     + " repair hook runs again."
         },
         footer = {"", "Example:", "  ssctl node uncordon node-17"})

@@ -312,6 +312,12 @@ public final class FeatureLevels {
     /** A placement on a node without an agent is refused for the node's state, whatever its epoch. */
     public static final int STATE_BEFORE_EPOCH = 13;
 
+    /** A device whose memory a task has left taken is quarantined without counting as faulty. */
+    public static final int LEFTOVER_MEMORY = 13;
+
+    /** An uncordon or undrain ends the probations of the node's devices. */
+    public static final int UNCORDON_ENDS_PROBATION = 13;
+
     /** The role {@code portal} exists. */
     public static final int PORTALS = 13;
 

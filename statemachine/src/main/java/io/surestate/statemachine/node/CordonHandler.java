@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /**
  * Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Either replaces an automatic
- * cordon. Opening a node also forgets its failed starts, prologs, epilogs and repairs; a failing check keeps it cordoned. Idempotent.
+ * cordon. Opening a node also forgets its failed starts, prologs, epilogs and repairs, and ends the probations of its devices; a failing check keeps it cordoned. Idempotent.
  */
 public final class CordonHandler {
 
@@ -114,6 +114,11 @@ public final class CordonHandler {
             status.clearCordon();
         }
         NodeStarts.clear(status);
+        if (txn.hasLevel(FeatureLevels.UNCORDON_ENDS_PROBATION)) {
+            Quarantines quarantines = NodeConditions.quarantinesOf(txn, node);
+            quarantines.endUntil(Long.MAX_VALUE);
+            quarantines.into(status);
+        }
         BootFaults.reset(txn, opened);
         new HealthEdit(txn, status).reset().commit();
         return put(txn, node, opened);

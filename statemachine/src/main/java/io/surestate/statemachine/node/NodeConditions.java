@@ -40,7 +40,7 @@ public final class NodeConditions {
                 .forEach(entry -> {
                     Node.Builder changed = entry.node().toBuilder();
                     Quarantines quarantines = quarantinesOf(txn, entry.node());
-                    quarantines.endDue();
+                    quarantines.endUntil(txn.timeMillis());
                     quarantines.into(changed.getStatusBuilder());
                     NodeStarts.expire(changed.getStatusBuilder(), txn.timeMillis());
                     txn.put(changed);

@@ -44,14 +44,28 @@ final class Quarantines {
             fell(ordinal);
             all.put(
                     ordinal,
-                    Quarantine.newBuilder()
-                            .setOrdinal(ordinal)
+                    begun(ordinal)
                             .setReason(reason.isEmpty() ? "reported unhealthy" : reason)
-                            .setSinceMillis(nowMillis + wallOffsetMillis)
                             .build());
         } else {
             all.put(ordinal, before.toBuilder().clearUntilMillis().clearServed().build());
         }
+    }
+
+    /** Applies an agent's report of an unhealthy device. Memory that a task has left counts as no fault. */
+    void reported(int ordinal, String reason, boolean leftoverMemory) {
+        Quarantine before = all.get(ordinal);
+        if (before != null && before.getLeftoverMemory() && !leftoverMemory) {
+            all.remove(ordinal);
+        } else if (leftoverMemory) {
+            Quarantine.Builder withheld = before == null ? begun(ordinal).setLeftoverMemory(true) : before.toBuilder();
+            all.put(ordinal, withheld.setReason(reason).build());
+        }
+        markUnhealthy(ordinal, reason);
+    }
+
+    private Quarantine.Builder begun(int ordinal) {
+        return Quarantine.newBuilder().setOrdinal(ordinal).setSinceMillis(nowMillis + wallOffsetMillis);
     }
 
     private void fell(int ordinal) {
@@ -70,6 +84,10 @@ final class Quarantines {
         if (before == null) {
             return;
         }
+        if (before.getLeftoverMemory()) {
+            all.remove(ordinal);
+            return;
+        }
         long holdDown = holdDownMillis(ordinal);
         if (holdDown > 0 && before.getUntilMillis() == 0) {
             all.put(
@@ -86,10 +104,10 @@ final class Quarantines {
         }
     }
 
-    /** Ends expired probations. */
-    void endDue() {
+    /** Ends the probations that would last until this cluster time at most. */
+    void endUntil(long millis) {
         all.replaceAll(
-                (ordinal, quarantine) -> quarantine.getUntilMillis() != 0 && quarantine.getUntilMillis() <= nowMillis
+                (ordinal, quarantine) -> quarantine.getUntilMillis() != 0 && quarantine.getUntilMillis() <= millis
                         ? quarantine.toBuilder().setServed(true).build()
                         : quarantine);
     }

@@ -61,7 +61,10 @@ public final class ReportTasksHandler {
                 device.setHealth(report.getHealth());
                 if (report.getHealth() == DeviceHealth.DEVICE_HEALTH_UNHEALTHY) {
                     Quarantines quarantines = NodeConditions.quarantinesOf(txn, node.buildPartial());
-                    quarantines.markUnhealthy(report.getOrdinal(), report.getReason());
+                    quarantines.reported(
+                            report.getOrdinal(),
+                            report.getReason(),
+                            report.getLeftoverMemory() && txn.hasLevel(FeatureLevels.LEFTOVER_MEMORY));
                     quarantines.into(node.getStatusBuilder());
                 }
             }

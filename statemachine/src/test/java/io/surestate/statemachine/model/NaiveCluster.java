@@ -43,7 +43,7 @@ final class NaiveCluster {
     private final Map<String, String> ownersOfHolds = new TreeMap<>();
     private long fencingToken;
 
-    /** At the first level, holds have neither owners nor fencing tokens. */
+    /** At the first level, holds have neither owners nor fencing tokens, and an uncordon ends no probation. */
     boolean hasLeases;
 
     final NaiveState state = new NaiveState();
@@ -633,6 +633,9 @@ final class NaiveCluster {
         node.cordoned = false;
         node.drains = false;
         node.drainDeadline = 0;
+        if (hasLeases) {
+            node.served.addAll(node.until.keySet());
+        }
         return "node " + node.name;
     }
 

@@ -14,6 +14,7 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Oversubscription;
 import io.surestate.api.v1.Quarantine;
 import io.surestate.log.v1.Envelope;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
@@ -87,6 +88,79 @@ class NodeConditionsTest {
     private static void pass(TestCluster cluster, long millis) {
         cluster.advance(millis);
         cluster.run(Commands.tick());
+    }
+
+    private static void leaveMemory(TestCluster cluster, long sequence) {
+        Envelope.Builder report = Commands.report("n1", cluster.epoch("n1"), sequence, List.of()).toBuilder();
+        report.getReportTasksBuilder()
+                .getReportBuilder()
+                .addDevicesBuilder()
+                .setOrdinal(1)
+                .setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY)
+                .setLeftoverMemory(true)
+                .setReason("memory left");
+        cluster.run(report.build());
+    }
+
+    private static void uncordon(TestCluster cluster) {
+        Envelope.Builder command = Commands.tick().toBuilder();
+        command.getUncordonNodeBuilder().setNode("n1");
+        assertThat(cluster.run(command.build()).hasNode()).isTrue();
+    }
+
+    @Test
+    void leftoverMemoryWithholdsADeviceButNeverCountsTowardsAProbation() {
+        try (TestCluster cluster = cluster()) {
+            cluster.run(Commands.raiseLevel(FeatureLevels.NEWEST));
+            flap(cluster, 1);
+            for (int sequence = 3; sequence < 9; sequence += 2) {
+                leaveMemory(cluster, sequence);
+                assertThat(givenOut(cluster)).isFalse();
+                assertThat(status(cluster).getQuarantined(0).getReason()).isEqualTo("memory left");
+                health(cluster, sequence + 1, 1, DeviceHealth.DEVICE_HEALTH_HEALTHY);
+                assertThat(givenOut(cluster)).isTrue();
+            }
+            leaveMemory(cluster, 9);
+            flap(cluster, 10);
+            assertThat(status(cluster).getQuarantined(0).getReason())
+                    .as("a fault that follows counts")
+                    .isEqualTo("xid 79");
+            assertThat(status(cluster).getQuarantined(0).getUntilMillis()).isEqualTo(cluster.timeMillis() + HOUR);
+
+            leaveMemory(cluster, 12);
+            health(cluster, 13, 1, DeviceHealth.DEVICE_HEALTH_HEALTHY);
+            assertThat(givenOut(cluster)).as("nor does it end one").isFalse();
+        }
+    }
+
+    @Test
+    void anUncordonEndsAProbationButNeitherAFaultNorTheirCount() {
+        try (TestCluster cluster = cluster()) {
+            cluster.run(Commands.raiseLevel(FeatureLevels.NEWEST));
+            flap(cluster, 1);
+            health(cluster, 3, 1, DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
+            uncordon(cluster);
+            health(cluster, 4, 1, DeviceHealth.DEVICE_HEALTH_HEALTHY);
+            assertThat(givenOut(cluster)).isFalse();
+
+            uncordon(cluster);
+            assertThat(givenOut(cluster)).isTrue();
+
+            flap(cluster, 5);
+            assertThat(status(cluster).getQuarantined(0).getUntilMillis()).isEqualTo(cluster.timeMillis() + 2 * HOUR);
+        }
+    }
+
+    @Test
+    void belowTheirLevelLeftoverMemoryIsAFaultAndAnUncordonEndsNoProbation() {
+        try (TestCluster cluster = cluster()) {
+            cluster.run(Commands.raiseLevel(FeatureLevels.LEFTOVER_MEMORY - 1));
+            flap(cluster, 1);
+            leaveMemory(cluster, 3);
+            health(cluster, 4, 1, DeviceHealth.DEVICE_HEALTH_HEALTHY);
+            uncordon(cluster);
+            assertThat(givenOut(cluster)).isFalse();
+        }
     }
 
     @Test

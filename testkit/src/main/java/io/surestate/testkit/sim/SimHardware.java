@@ -129,7 +129,7 @@ final class SimHardware {
         return conditions.build();
     }
 
-    /** The message with what is true of the hardware now. */
+    /** The message with what is true of the hardware now. In an NVLink domain, the first device suffers from leftover memory. */
     AgentMessage reported(AgentMessage message) {
         if (message.hasHello()) {
             AgentMessage.Builder hello = message.toBuilder();
@@ -141,6 +141,7 @@ final class SimHardware {
                     .mapToObj(ordinal -> DeviceReport.newBuilder()
                             .setOrdinal(ordinal)
                             .setHealth(health(ordinal))
+                            .setLeftoverMemory(nvlink && ordinal == 0 && ill.contains(0))
                             .build())
                     .toList();
             AgentMessage.Builder report = message.toBuilder();
