@@ -1,6 +1,7 @@
 package io.surestate.scheduler.view;
 
 import io.surestate.api.JobTypes;
+import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Domain;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Builds the scheduler's view from the cluster state. */
@@ -71,6 +73,21 @@ public final class PlacementViews {
 
     /** Returns a view of all registered nodes, and of those that pools may start, as if they were empty and ready. */
     public static PlacementView empty(ClusterState state) {
+        return empty(state, UnaryOperator.identity());
+    }
+
+    /** Works like {@link #empty}, with all cliques of each NVLink cluster as one domain. */
+    public static PlacementView emptyInWholeRacks(ClusterState state) {
+        return empty(state, spec -> {
+            NodeSpec.Builder merged = spec.toBuilder();
+            merged.getDomainsBuilderList().stream()
+                    .filter(domain -> domain.getLevel().equals(Supernodes.NVLINK))
+                    .forEach(domain -> domain.setName(Supernodes.nvlinkCluster(domain.getName())));
+            return merged.build();
+        });
+    }
+
+    private static PlacementView empty(ClusterState state, UnaryOperator<NodeSpec> assumed) {
         Set<String> startable = PoolMembers.startable(state);
         ExpectedNodes expected = new ExpectedNodes(state);
         return new PlacementView(
@@ -79,7 +96,8 @@ public final class PlacementViews {
                         .filter(entry -> entry.registered()
                                 || startable.contains(entry.node().getName()))
                         .map(expected::declared)
-                        .map(PlacementViews::emptyOffer)
+                        .map(entry ->
+                                emptyOffer(entry, assumed.apply(entry.node().getSpec())))
                         .toList(),
                 consumables(state, state.consumables().capacity()),
                 Reserved.NOTHING,
@@ -291,18 +309,23 @@ public final class PlacementViews {
                         .build());
     }
 
-    private static NodeOffer emptyOffer(NodeEntry entry) {
-        NodeSpec spec = entry.node().getSpec();
+    private static NodeOffer emptyOffer(NodeEntry entry, NodeSpec spec) {
         return new NodeOffer(
                 entry.node().getName(),
                 List.of(spec, entry.attested()),
                 spec.getDomainsList(),
-                () -> row(entry, entry.capacity()).deviceConditions(List.of()).build());
+                () -> row(entry, spec, entry.capacity())
+                        .deviceConditions(List.of())
+                        .build());
     }
 
     static NodeRowBuilder row(NodeEntry entry, Amounts free) {
+        return row(entry, entry.node().getSpec(), free);
+    }
+
+    private static NodeRowBuilder row(NodeEntry entry, NodeSpec spec, Amounts free) {
         Node node = entry.node();
-        return NodeRows.of(node.getName(), node.getSpec(), free)
+        return NodeRows.of(node.getName(), spec, free)
                 .devicesUsable(entry.usableDevices().totalMilli())
                 .attested(entry.attested())
                 .deviceConditions(entry.deviceConditions())

@@ -12,6 +12,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
 import io.surestate.scheduler.cluster.reason.UnitsReason;
@@ -33,10 +34,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a job could run if all registered hardware were free and healthy. Thread-safe. Feasible requests are
+ * Checks whether a job could run if all registered hardware were free and healthy, and its NVLink fabric settled. Thread-safe. Feasible requests are
  * cached until the cluster-wide resources or the job classes change; hardware removed since then only makes such jobs wait.
  */
 public final class Feasibility {
@@ -82,6 +84,21 @@ public final class Feasibility {
             return Optional.empty();
         }
         JobSpec requested = needs(job.getSpec());
+        Optional<Refused> refusal = refusalOn(PlacementViews::empty, state, job, requested);
+        if (refusal.isEmpty()) {
+            return refusal;
+        }
+        boolean mayFitLater = UnsettledFabric.hasNewTrays(state)
+                ? refusalOn(PlacementViews::empty, state, job, UnsettledFabric.withoutNvlink(requested))
+                        .isEmpty()
+                : UnsettledFabric.hasPartitionedRack(state)
+                        && refusalOn(PlacementViews::emptyInWholeRacks, state, job, requested)
+                                .isEmpty();
+        return mayFitLater ? Optional.empty() : refusal;
+    }
+
+    private Optional<Refused> refusalOn(
+            Function<ClusterState, PlacementView> hardware, ClusterState state, Job job, JobSpec requested) {
         Optional<String> unknown = unknownLevel(state, requested);
         if (unknown.isPresent()) {
             return Optional.of(Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, unknown.get()));
@@ -104,7 +121,7 @@ public final class Feasibility {
                 return Optional.empty();
             }
             Schedule schedule = scheduler.place(
-                    PlacementViews.empty(state),
+                    hardware.apply(state),
                     List.of(new PendingGang(
                             "job",
                             1,

@@ -1,9 +1,11 @@
 package io.surestate.server.subsystem.scheduling;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.Words;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.Quarantine;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.ledger.Drains;
@@ -24,6 +26,9 @@ import java.util.TreeSet;
  * @param underPressure caused by node pressure, so it must move to other nodes
  */
 record MigrationCandidate(String jobUid, List<Allocation> allocations, String reason, boolean underPressure) {
+    /** A change of a rack's partitions is over sooner, and is no reason to restart a job. */
+    private static final long FABRIC_OUTAGE_MILLIS = 120_000;
+
     MigrationCandidate {
         allocations = List.copyOf(allocations);
     }
@@ -31,12 +36,17 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
     /** Why one allocation must be vacated. */
     private record Cause(String reason, boolean underPressure) {}
 
-    /** All candidates, oldest first. A drain affects every job; unhealthy devices and overheating only movable ones. */
-    static List<MigrationCandidate> in(ClusterState state, TelemetryCache telemetry) {
+    /** All candidates, oldest first. A drain affects every job; unhealthy devices, an outage of the NVLink fabric and overheating only movable ones. */
+    static List<MigrationCandidate> in(ClusterState state, TelemetryCache telemetry, long clusterMillis) {
+        long nowMillis = clusterMillis + state.meta().getWallOffsetMillis();
         TreeMap<String, List<Allocation>> allocations = new TreeMap<>();
         TreeMap<String, Cause> causes = new TreeMap<>();
         Set<String> affected = new TreeSet<>(telemetry.underSeverePressure());
         affected.addAll(state.nodesWithQuarantines());
+        for (NodeEntry node : state.nodes()) {
+            fabricOutage(node, nowMillis)
+                    .ifPresent(outage -> affected.add(node.node().getName()));
+        }
         state.cordonedNodes().stream()
                 .filter(NodeEntry::draining)
                 .forEach(node -> affected.add(node.node().getName()));
@@ -46,7 +56,7 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
                     telemetry.severePressure(node.node().getName());
             for (Allocation allocation : node.allocations()) {
                 if (allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND) {
-                    cause(state, node, severePressure, allocation).ifPresent(cause -> {
+                    cause(state, node, severePressure, allocation, nowMillis).ifPresent(cause -> {
                         String uid = allocation.getTask().getJobUid();
                         allocations
                                 .computeIfAbsent(uid, any -> new ArrayList<>())
@@ -72,7 +82,11 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
     }
 
     private static Optional<Cause> cause(
-            ClusterState state, NodeEntry node, Optional<String> severePressure, Allocation allocation) {
+            ClusterState state,
+            NodeEntry node,
+            Optional<String> severePressure,
+            Allocation allocation,
+            long nowMillis) {
         if (node.draining()) {
             return Optional.of(new Cause(Drains.reason(node), false));
         }
@@ -87,8 +101,23 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
                 .filter(quarantine -> holds(allocation, quarantine.getOrdinal()))
                 .findFirst()
                 .map(quarantine -> new Cause(describe(name, quarantine), false))
+                .or(() -> fabricOutage(node, nowMillis)
+                        .filter(outage -> allocation.getClaim().getDevicesCount() > 0)
+                        .map(outage -> new Cause(
+                                "the NVLink fabric of node " + name + " is out of order: " + outage.getReason(),
+                                false)))
                 .or(() -> severePressure.map(
                         reading -> new Cause("node " + name + " is under pressure: " + reading, true)));
+    }
+
+    private static Optional<NodeCondition> fabricOutage(NodeEntry node, long nowMillis) {
+        for (NodeCondition condition : node.node().getStatus().getConditionsList()) {
+            if (condition.getName().equals(DeviceCondition.NVLINK_FABRIC.conditionName())
+                    && nowMillis - condition.getSinceMillis() >= FABRIC_OUTAGE_MILLIS) {
+                return Optional.of(condition);
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean holds(Allocation allocation, int ordinal) {

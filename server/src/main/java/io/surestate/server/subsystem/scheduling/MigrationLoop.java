@@ -128,7 +128,7 @@ public final class MigrationLoop implements Controller {
         }
         StateView view = views.newest();
         cooldownUntilMillis.values().removeIf(until -> until <= clock.millis());
-        List<MigrationCandidate> candidate = MigrationCandidate.in(view.state(), telemetry).stream()
+        List<MigrationCandidate> candidate = MigrationCandidate.in(view.state(), telemetry, clock.millis()).stream()
                 .filter(gang -> !gang.underPressure() || !cooldownUntilMillis.containsKey(gang.jobUid()))
                 .toList();
         Set<String> uids = candidate.stream().map(MigrationCandidate::jobUid).collect(Collectors.toSet());

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.policy.Policies;
@@ -12,6 +13,7 @@ import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.subsystem.job.JobAdmission;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class FeasibilityTest {
@@ -31,6 +33,50 @@ class FeasibilityTest {
     private void register(String node) {
         server.core().agents().hello(new NoAgent(), LoneServer.hello(node, "i", 4));
         server.settle();
+    }
+
+    /** A tray without a domain has yet to register with its fabric. */
+    private void registerTray(String node, String domain) {
+        Hello.Builder hello = LoneServer.hello(node, "i", 4).toBuilder();
+        if (domain.isEmpty()) {
+            hello.getConditionsBuilder()
+                    .addConditionsBuilder()
+                    .setName("nvlink-fabric")
+                    .setReason("registering");
+        } else {
+            hello.getSpecBuilder().addDomainsBuilder().setLevel("nvlink").setName(domain);
+        }
+        server.core().agents().hello(new NoAgent(), hello.build());
+        server.settle();
+    }
+
+    private Optional<Refused> refusalInOneDomain(int nodes) {
+        Job.Builder job = LoneServer.job("job", nodes, 4_000).toBuilder();
+        job.getSpecBuilder().getGroupsBuilder(0).getTopologyBuilder().setWithin("nvlink");
+        return refusal(job.build());
+    }
+
+    @Test
+    void aJobWaitsForTraysThatHaveYetToRegisterWithTheirFabric() {
+        registerTray("n1", "");
+        registerTray("n2", "");
+        assertThat(refusalInOneDomain(2)).isEmpty();
+        assertThat(refusalInOneDomain(3)).isPresent();
+
+        registerTray("n1", new UUID(0, 1) + ".1");
+        assertThat(refusalInOneDomain(2)).isEmpty();
+        registerTray("n2", new UUID(0, 2) + ".1");
+        assertThat(refusalInOneDomain(2)).isPresent();
+    }
+
+    @Test
+    void aJobWaitsForARackThatIsPartitionedButNotForALargerOne() {
+        registerTray("n1", new UUID(0, 1) + ".1");
+        registerTray("n2", new UUID(0, 1) + ".2");
+        registerTray("n3", new UUID(0, 2) + ".1");
+
+        assertThat(refusalInOneDomain(2)).isEmpty();
+        assertThat(refusalInOneDomain(3)).isPresent();
     }
 
     @Test

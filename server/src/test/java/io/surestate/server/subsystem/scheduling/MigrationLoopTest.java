@@ -264,6 +264,34 @@ class MigrationLoopTest {
         assertThat(nodes("moves")).containsExactly("n2");
     }
 
+    @Test
+    void whoIsMovableLeavesAFabricThatStaysOutOfOrder() {
+        joinWithDevices("n1");
+        server.submit(onDevices("moves", true));
+        server.submit(onDevices("stays", false));
+        server.advance(200);
+        joinWithDevices("n2");
+        StatusReport.Builder report = StatusReport.newBuilder()
+                .setSequence(++sequence)
+                .setNodeEpoch(server.node("n1").getStatus().getEpoch());
+        report.getConditionsBuilder()
+                .addConditionsBuilder()
+                .setName("nvlink-fabric")
+                .setReason("failed");
+        server.core().agents().report(Objects.requireNonNull(agents.get("n1")), report.build());
+        for (int second = 0; second < 122; second++) {
+            assertThat(second > 118 || status("moves").getPhase() == JobPhase.JOB_PHASE_RUNNING)
+                    .isTrue();
+            heat("n1", 40);
+            heat("n2", 40);
+            server.advance(1_000);
+        }
+        assertThat(status("moves").getReason()).contains("the NVLink fabric of node n1 is out of order: failed");
+        assertThat(status("stays").getPhase()).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
+        report("moves", TaskState.TASK_STATE_CANCELLED);
+        assertThat(nodes("moves")).containsExactly("n2");
+    }
+
     private void heat(String node, int celsius) {
         server.core()
                 .agents()
