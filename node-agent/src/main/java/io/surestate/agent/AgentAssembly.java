@@ -131,6 +131,7 @@ final class AgentAssembly {
         images.ifPresent(stages::add);
         stages.add(new Staging(client, settings.tasksDir(), threads.commands()));
         stages.add(power);
+        node.gpuMemoryStage().ifPresent(stages::add);
         hooks.prolog().ifPresent(stages::add);
         stages.add(hooks.attach());
         stages.add(new ImexStage(settings.isolation().imex()));

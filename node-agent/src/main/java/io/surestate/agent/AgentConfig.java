@@ -3,6 +3,7 @@ package io.surestate.agent;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.agent.discovery.CpuList;
 import io.surestate.agent.environment.RdmaPolicy;
+import io.surestate.agent.handover.CleanGpus;
 import io.surestate.agent.launch.RetentionPolicy;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
@@ -198,6 +199,8 @@ public record AgentConfig(
      * @param rdma Which tasks may use the RDMA adapters. {@code AUTO}: all, but those of isolated jobs only with
      *     {@code network: RDMA}. {@code ALWAYS}: all. {@code REQUESTED}: those with {@code network: RDMA}, on the NICs
      *     whose bandwidth they hold. {@code NEVER}: none. Default: {@code AUTO}.
+     * @param cleanGpus Which memory keeps an NVIDIA GPU from its next task. {@code AUTO}: what no process owns, if the GPU was
+     *     unused when its task began. {@code ALWAYS}: also that of processes. {@code OFF}: none. Default: {@code AUTO}.
      */
     public record Drivers(
             @Nullable Boolean pinCores,
@@ -214,7 +217,8 @@ public record AgentConfig(
             @Nullable Map<String, String> tenantAccounts,
             @Nullable Boolean isolateJobs,
             @Nullable Boolean waitForCheckpointDir,
-            @Nullable RdmaPolicy rdma) {
+            @Nullable RdmaPolicy rdma,
+            @Nullable CleanGpus cleanGpus) {
         private static final long PROCESSES_MAX_DEFAULT = 16_384;
         private static final long PROCESSES_MAX_MAX = 4_194_304;
 
@@ -244,6 +248,7 @@ public record AgentConfig(
             isolateJobs = isolateJobs == null || isolateJobs;
             waitForCheckpointDir = waitForCheckpointDir == null || waitForCheckpointDir;
             rdma = rdma == null ? RdmaPolicy.AUTO : rdma;
+            cleanGpus = cleanGpus == null ? CleanGpus.AUTO : cleanGpus;
             runtime = orEmpty(runtime);
             images = absolute("drivers.images", images);
             mounts = absolute("drivers.mounts", mounts);
@@ -271,7 +276,7 @@ public record AgentConfig(
 
         static Drivers ordinary() {
             return new Drivers(
-                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
     }
 

@@ -21,12 +21,14 @@ import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.client.ClusterClient;
 import io.surestate.manifest.hardware.FakeNodes;
+import io.surestate.manifest.hardware.SupernodeModel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Wires an agent process that simulates many nodes. */
@@ -47,6 +49,9 @@ final class FakeNodesAssembly {
         OutputStreams output = new OutputStreams(
                 () -> links.get(0).channel(), agent.threads().output(), id -> agent.data("no-output"), id -> false);
         List<AgentCore> cores = new ArrayList<>();
+        Optional<FakeFabric> fabric = nodes.supernode().equals(Optional.of(SupernodeModel.NVL72))
+                ? Optional.of(new FakeFabric(Files.createDirectories(agent.data("fabric"))))
+                : Optional.empty();
         for (int number = 0; number < nodes.count(); number++) {
             if (number % STREAMS_PER_CONNECTION == 0) {
                 clients.add(agent.connection().newClient());
@@ -58,7 +63,8 @@ final class FakeNodesAssembly {
             NodeSpec spec = FakeTelemetry.withAdapter(nodes.spec(number))
                     .setMasterPorts(set(config.masterPorts()))
                     .build();
-            NodeSnapshot snapshot = NodeSnapshot.of(spec);
+            NodeSnapshot unchanging = NodeSnapshot.of(spec);
+            Supplier<NodeSnapshot> snapshot = fabric.isPresent() ? fabric.get().add(spec)::snapshot : () -> unchanging;
             SimulatedDriver driver = new SimulatedDriver(TaskScript.fromEnvironment());
             SimulatedPower power = new SimulatedPower();
             cores.add(new AgentCore(
@@ -68,7 +74,7 @@ final class FakeNodesAssembly {
                             new TaskRunner(driver, List.of(power, new ReadinessStage(Prober.SIMULATED))),
                             new SimulatedWatchdog(),
                             new SimulatedStreams(output, link::channel),
-                            () -> snapshot,
+                            snapshot,
                             () -> Optional.of(
                                     FakeTelemetry.of(fake, spec.getDevicesList(), clock.nowMillis(), driver.effect())
                                             .with(driver.usage())
@@ -76,7 +82,13 @@ final class FakeNodesAssembly {
                             random),
                     clock.nowMillis() + random.nextLong(START_SPREAD_MILLIS)));
         }
-        AgentProcess process = new AgentProcess(agent.threads(), clock, cores, () -> {}, output, List.copyOf(clients));
+        AgentProcess process = new AgentProcess(
+                agent.threads(),
+                clock,
+                cores,
+                () -> fabric.ifPresent(trays -> trays.poll(clock.nowMillis())),
+                output,
+                List.copyOf(clients));
         process.switchBy(new FakePower(agent.data("power"), Files.createDirectories(agent.data("down")), cores));
         return process;
     }

@@ -13,11 +13,14 @@ import io.surestate.agent.device.VendorSources;
 import io.surestate.agent.device.XidLog;
 import io.surestate.agent.discovery.SysfsDevices;
 import io.surestate.agent.files.FileSystemStage;
+import io.surestate.agent.handover.CleanGpus;
+import io.surestate.agent.handover.GpuMemoryStage;
 import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.metrics.MetricsEndpoint;
 import io.surestate.agent.rdma.RdmaWatch;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.InodeCheck;
@@ -29,13 +32,17 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
+import io.surestate.manifest.hardware.DeviceMemory;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /** Wires what watches a real node: its devices, its conditions, its telemetry and its metrics endpoint. */
@@ -48,6 +55,7 @@ final class MonitoringAssembly {
     private final DeviceWatch devices;
     private final NvlinkWatch nvlinks;
     private final RdmaWatch rdma;
+    private final DeviceSource nvidia;
 
     /** Discovers the hardware, and keeps polling it. */
     MonitoringAssembly(
@@ -64,6 +72,7 @@ final class MonitoringAssembly {
                 sources,
                 agent.data("devices"),
                 ReadinessAssembly.of(agent.config(), AgentContext.programBounds(agent.config()), containers));
+        this.nvidia = VendorSources.nvidia(sources);
         this.nvlinks = new NvlinkWatch(agent.program("nvidia-smi"), System::nanoTime);
         this.rdma = new RdmaWatch(
                 agent.sysfs(),
@@ -91,6 +100,31 @@ final class MonitoringAssembly {
 
     NodeSpec spec() {
         return devices.snapshot().spec();
+    }
+
+    /** Returns the stage that hands GPUs on only when they are clean, unless it is turned off. */
+    Optional<TaskStage> gpuMemoryStage() {
+        CleanGpus policy = set(set(agent.config().drivers()).cleanGpus());
+        GpuMemoryStage.Gpus gpus = new GpuMemoryStage.Gpus() {
+            @Override
+            public Map<Integer, DeviceMemory> memory() {
+                return devices.memory();
+            }
+
+            @Override
+            public Future<?> refresh() {
+                return CompletableFuture.runAsync(
+                        () -> devices.refresh(nvidia), agent.threads().commands());
+            }
+
+            @Override
+            public void withhold(Map<Integer, String> reasons) {
+                devices.setLeftoverMemory(reasons);
+            }
+        };
+        return policy == CleanGpus.OFF
+                ? Optional.empty()
+                : Optional.of(new GpuMemoryStage(policy, gpus, agent.data("gpu-memory")));
     }
 
     /** Starts the checks that raise node conditions. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.agent.environment.RdmaPolicy;
+import io.surestate.agent.handover.CleanGpus;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.config.ConfigFile;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class AgentConfigTest {
                         + "domains: [{level: rack, name: r7}]\nresources: {cores: \"0-3,8\", memory: 6Gi}\n"
                         + "drivers: {pinCores: false, controlGroups: REQUIRED, controlGroupParent: a/b, processesMax: 9, user: runner,"
                         + " users: [alice, bob], runtime: crun, images: [/i], mounts: [/m],"
-                        + " accounts: {'oidc:a@b.c': al}, tenantAccounts: {ml: bob}, isolateJobs: false, rdma: never}\nstopGrace: 2s\nstopGraceMax: 5m\nfakeNodes: 10x8\nsysfsRoot: /s\n"
+                        + " accounts: {'oidc:a@b.c': al}, tenantAccounts: {ml: bob}, isolateJobs: false, rdma: never, cleanGpus: always}\nstopGrace: 2s\nstopGraceMax: 5m\nfakeNodes: 10x8\nsysfsRoot: /s\n"
                         + "discovery: {plugins: [/p/qpus], programLimit: 3s, programPath: /bin}\naddress: 10.0.0.7\nmasterPorts: 100-200\n");
         assertThat(config)
                 .isEqualTo(new AgentConfig(
@@ -67,7 +68,8 @@ class AgentConfigTest {
                                 Map.of("ml", "bob"),
                                 false,
                                 true,
-                                RdmaPolicy.NEVER),
+                                RdmaPolicy.NEVER,
+                                CleanGpus.ALWAYS),
                         Duration.ofSeconds(2),
                         Duration.ofMinutes(5),
                         "10x8",

@@ -11,9 +11,15 @@ import java.util.Optional;
  * @param fabric its registration with an NVLink fabric
  * @param chip where {@code npu-smi} finds it; empty for other tools
  * @param warning why it may be slow although it works; empty = it is not
+ * @param memory who uses its memory; empty for other tools than {@code nvidia-smi}
  */
 public record DeviceReading(
-        String fault, DeviceTelemetry telemetry, Fabric fabric, Optional<Chip> chip, String warning) {
+        String fault,
+        DeviceTelemetry telemetry,
+        GpuFabric fabric,
+        Optional<Chip> chip,
+        String warning,
+        Optional<DeviceMemory> memory) {
     /**
      * An Ascend NPU in the options {@code -i} and {@code -c} of {@code npu-smi}.
      *
@@ -22,37 +28,42 @@ public record DeviceReading(
      */
     public record Chip(String card, String chip, int deviceId) {}
 
-    /**
-     * What {@code nvidia-smi} prints of a GPU's registration.
-     *
-     * @param state such as {@code In Progress}; empty = the GPU has no fabric, or predates Hopper
-     * @param status the result of a completed registration
-     */
-    public record Fabric(String state, String status) {
-        public static final Fabric NONE = new Fabric("", "");
-
-        /** Whether CUDA can start. Otherwise it fails with error 802, or runs without NVLink. */
-        public boolean isReady() {
-            return state.isEmpty() || (state.equals("Completed") && (status.isEmpty() || status.equals("Success")));
-        }
-    }
-
-    public DeviceReading(String fault, DeviceTelemetry telemetry, Fabric fabric) {
-        this(fault, telemetry, fabric, Optional.empty(), "");
+    public DeviceReading(String fault, DeviceTelemetry telemetry, Optional<Chip> chip, String warning) {
+        this(fault, telemetry, GpuFabric.NONE, chip, warning, Optional.empty());
     }
 
     public DeviceReading(String fault, DeviceTelemetry telemetry) {
-        this(fault, telemetry, Fabric.NONE);
+        this(fault, telemetry, Optional.empty(), "");
     }
 
     /** Returns the reading with this fault, unless it has one already. */
     public DeviceReading orFault(String other) {
-        return new DeviceReading(fault.isEmpty() ? other : fault, telemetry, fabric, chip, warning);
+        return new DeviceReading(fault.isEmpty() ? other : fault, telemetry, fabric, chip, warning, memory);
     }
 
     /** Returns the reading with this warning, unless it has one already. */
     public DeviceReading orWarning(String other) {
-        return new DeviceReading(fault, telemetry, fabric, chip, warning.isEmpty() ? other : warning);
+        return new DeviceReading(fault, telemetry, fabric, chip, warning.isEmpty() ? other : warning, memory);
+    }
+
+    /** Returns the reading with this warning before the one that it has. */
+    public DeviceReading withWarning(String other) {
+        return new DeviceReading(
+                fault, telemetry, fabric, chip, warning.isEmpty() ? other : other + ", and " + warning, memory);
+    }
+
+    public DeviceReading with(GpuFabric other) {
+        return new DeviceReading(fault, telemetry, other, chip, warning, memory);
+    }
+
+    public DeviceReading with(DeviceMemory other) {
+        return new DeviceReading(fault, telemetry, fabric, chip, warning, Optional.of(other));
+    }
+
+    /** Returns the reading under another number of its device. */
+    public DeviceReading numbered(int ordinal) {
+        return new DeviceReading(
+                fault, telemetry.toBuilder().setOrdinal(ordinal).build(), fabric, chip, warning, memory);
     }
 
     /** As the device is numbered in what was read. */

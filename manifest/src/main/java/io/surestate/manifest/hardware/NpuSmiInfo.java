@@ -113,7 +113,6 @@ final class NpuSmiInfo implements HardwareReader {
                                 .isEmpty())
                         .setMemoryUsedBytes(TelemetryValues.amount(last.group(1)) << BYTES_SHIFT)
                         .build(),
-                DeviceReading.Fabric.NONE,
                 Optional.of(new DeviceReading.Chip(
                         named.group(1), chipNumber(named.group(2), below.get(0)), Integer.parseInt(number))),
                 health.equals("Warning") ? "its health is Warning; see npu-smi info -t health" : ""));

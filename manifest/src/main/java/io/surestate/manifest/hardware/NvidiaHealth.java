@@ -16,10 +16,7 @@ final class NvidiaHealth {
     private NvidiaHealth() {}
 
     static DeviceReading of(XmlElement gpu, int ordinal) {
-        return new DeviceReading(
-                fault(gpu).orElse(""),
-                telemetry(gpu, ordinal),
-                new DeviceReading.Fabric(value(gpu, "fabric", "state"), gpu.textAt("fabric", "status")));
+        return new DeviceReading(fault(gpu).orElse(""), telemetry(gpu, ordinal));
     }
 
     /** Reads the few values reported for a MIG instance, which inherits its GPU's fault. */

@@ -7,10 +7,8 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Parses {@code nvidia-smi -q -x}. GPUs are devices in the order of the file; MIG instances are devices after them,
@@ -18,8 +16,6 @@ import java.util.Set;
  * zeros is that of a machine alone.
  */
 public final class NvidiaSmiXml implements HardwareReader {
-    private static final String NOBODY = "00000000-0000-0000-0000-000000000000";
-
     private final boolean strict;
 
     /** For files: an impossible number refuses the file. */
@@ -41,6 +37,7 @@ public final class NvidiaSmiXml implements HardwareReader {
         NvidiaLog log = NvidiaLog.of(source);
         List<XmlElement> gpus = log.gpus();
         NodeBuilder builder = new NodeBuilder(source);
+        NvidiaProcesses processes = new NvidiaProcesses(source.text());
         List<Integer> readable = new ArrayList<>();
         for (int i = 0; i < gpus.size(); i++) {
             XmlElement gpu = gpus.get(i);
@@ -52,14 +49,18 @@ public final class NvidiaSmiXml implements HardwareReader {
             }
             DeviceReading readings = NvidiaHealth.of(gpu, i);
             String fault = log.faults().getOrDefault(device.getPciAddress(), unreadable.orElse(readings.fault()));
-            builder.reading(new DeviceReading(fault, readings.telemetry(), readings.fabric())
-                    .orWarning(NvidiaStates.warning(gpu, gpus).orElse("")));
+            GpuFabric fabric = NvidiaFabric.of(gpu);
+            builder.reading(new DeviceReading(fault, readings.telemetry())
+                    .with(fabric)
+                    .with(processes.memory(gpu, gpu))
+                    .orWarning(NvidiaStates.warning(gpu, gpus).orElse(""))
+                    .orWarning(fabric.state() == FabricState.DEGRADED ? fabric.detail() : ""));
             if (!fault.isEmpty()) {
                 device.setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
                 builder.note("GPU " + i + " is unhealthy: " + fault);
             }
         }
-        readable.forEach(i -> partitions(source, builder, gpus.get(i), i));
+        readable.forEach(i -> partitions(source, builder, gpus.get(i), i, processes));
         domain(builder, gpus);
         if (!gpus.isEmpty()) {
             builder.note("the file lists neither NUMA nodes nor links between GPUs");
@@ -80,7 +81,7 @@ public final class NvidiaSmiXml implements HardwareReader {
                 .setPciAddress(NvidiaLog.address(gpu));
     }
 
-    private static String uuid(XmlElement of, String... path) {
+    static String uuid(XmlElement of, String... path) {
         String text = of.textAt(path);
         return text.matches("[\\w/.-]+") ? text : "";
     }
@@ -128,7 +129,8 @@ public final class NvidiaSmiXml implements HardwareReader {
                 .toList();
     }
 
-    private static void partitions(HardwareSource source, NodeBuilder builder, XmlElement gpu, int parent) {
+    private static void partitions(
+            HardwareSource source, NodeBuilder builder, XmlElement gpu, int parent, NvidiaProcesses processes) {
         for (XmlElement instance : instances(gpu)) {
             Device whole = builder.spec().getDevices(parent);
             long memory = memory(source, instance);
@@ -141,7 +143,8 @@ public final class NvidiaSmiXml implements HardwareReader {
                     .setMemoryBytes(memory)
                     .setParentPlusOne(parent + 1)
                     .setPartition(profile(gpu, instance, gigabytes(memory, whole.getMemoryBytes())));
-            builder.reading(NvidiaHealth.ofInstance(instance, builder.spec().getDevicesCount() - 1));
+            builder.reading(NvidiaHealth.ofInstance(instance, builder.spec().getDevicesCount() - 1)
+                    .with(processes.memory(gpu, instance)));
             builder.note("the file names no MIG profiles: they are worked out from multiprocessors and memory");
         }
     }
@@ -173,15 +176,11 @@ public final class NvidiaSmiXml implements HardwareReader {
     }
 
     private static void domain(NodeBuilder builder, List<XmlElement> gpus) {
-        Set<String> domains = new LinkedHashSet<>();
-        for (XmlElement gpu : gpus) {
-            String cluster = uuid(gpu, "fabric", "clusterUuid");
-            String clique = gpu.textAt("fabric", "cliqueId");
-            if (!cluster.isEmpty() && !cluster.equals(NOBODY) && clique.matches("\\d{1,10}")) {
-                domains.add(cluster + "." + Long.parseLong(clique));
-            }
-        }
-        List<String> all = new ArrayList<>(domains);
+        List<String> all = gpus.stream()
+                .map(gpu -> NvidiaFabric.of(gpu).domain())
+                .filter(domain -> !domain.isEmpty())
+                .distinct()
+                .toList();
         if (all.size() > 1) {
             builder.note("the GPUs are in different NVLink domains: " + String.join(", ", all)
                     + "; the node is put into none");

@@ -12,65 +12,49 @@ final class NvidiaStates {
     /** NVIDIA replaces a GPU that has retired so many pages, since the table for them is nearly full. */
     private static final int RETIRED_PAGES_MAX = 60;
 
-    /** Describes a state by the path of its field, and by a pattern for the values that show it. */
-    private record State(String path, String values, String reason) {
-        Optional<String> of(XmlElement gpu) {
-            return Optional.of(NvidiaHealth.value(gpu, path.split("/", -1)))
-                    .filter(value -> !value.isEmpty() && value.matches(values))
-                    .map(value -> reason.replace("VALUE", value));
-        }
-    }
-
-    private static final String ANY_BUT_NONE = "(?!None$|Requested functionality).+";
-
-    private static final List<State> FAULTS = List.of(
-            new State("gpu_reset_status/reset_required", "Yes", "requires a reset"),
-            new State("gpu_reset_status/drain_and_reset_recommended", "Yes", "the driver asks for a drain and a reset"),
-            new State("remapped_rows/remapped_row_failure", "Yes", "row remapping failed"),
-            new State("remapped_rows/remapped_row_pending", "Yes", "a row is to be remapped"),
-            new State("retired_pages/pending_retirement", "Yes", "a page is to be retired"),
-            new State("retired_pages/pending_blacklist", "Yes", "a page is to be retired"),
-            new State(
+    private static final List<NvidiaField> FAULTS = List.of(
+            new NvidiaField("gpu_reset_status/reset_required", "Yes", "requires a reset"),
+            new NvidiaField(
+                    "gpu_reset_status/drain_and_reset_recommended", "Yes", "the driver asks for a drain and a reset"),
+            new NvidiaField("remapped_rows/remapped_row_failure", "Yes", "row remapping failed"),
+            new NvidiaField("remapped_rows/remapped_row_pending", "Yes", "a row is to be remapped"),
+            new NvidiaField("retired_pages/pending_retirement", "Yes", "a page is to be retired"),
+            new NvidiaField("retired_pages/pending_blacklist", "Yes", "a page is to be retired"),
+            new NvidiaField(
                     "ecc_errors/aggregate/sram_threshold_exceeded",
                     "Yes",
                     "has had too many SRAM errors, and needs service"),
-            new State("ecc_errors/unrepairable_memory", "Yes", "has memory that cannot be repaired, and needs service"),
-            new State("ecc_errors/channel_repair_pending", "Yes", "a memory channel is to be repaired by a reset"),
-            new State("ecc_errors/tpc_repair_pending", "Yes", "a processing cluster is to be repaired by a reset"),
-            new State("fabric/health/summary", "Unhealthy", "its NVLink fabric is unhealthy"),
-            new State("fabric/health/route_unhealthy", "True", "a route of its NVLink fabric is unhealthy"),
-            new State(
-                    "fabric/health/incorrect_configuration",
-                    ANY_BUT_NONE,
-                    "its NVLink fabric is configured incorrectly: VALUE"),
-            new State("compute_mode", "(?i)Prohibited", "its compute mode is Prohibited; run nvidia-smi -c DEFAULT"),
-            new State(
+            new NvidiaField(
+                    "ecc_errors/unrepairable_memory", "Yes", "has memory that cannot be repaired, and needs service"),
+            new NvidiaField(
+                    "ecc_errors/channel_repair_pending", "Yes", "a memory channel is to be repaired by a reset"),
+            new NvidiaField(
+                    "ecc_errors/tpc_repair_pending", "Yes", "a processing cluster is to be repaired by a reset"),
+            new NvidiaField(
+                    "compute_mode", "(?i)Prohibited", "its compute mode is Prohibited; run nvidia-smi -c DEFAULT"),
+            new NvidiaField(
                     "gpu_virtualization_mode/virtualization_mode",
                     "(?i)Host V.*",
                     "it serves virtual machines: VALUE"));
 
-    private static final List<State> WARNINGS = List.of(
+    private static final List<NvidiaField> WARNINGS = List.of(
             slowdown("hw_thermal_slowdown", "it is too hot, and the hardware has slowed it"),
             slowdown("hw_power_brake_slowdown", "the power supply has slowed it"),
             slowdown("hw_slowdown", "the hardware has slowed it"),
-            slowdown("sw_thermal_slowdown", "it is too hot, and the driver has slowed it"),
-            new State("fabric/health/bandwidth", "Degraded", "its NVLink bandwidth is degraded"),
-            new State("fabric/health/summary", "Limited.*", "its NVLink fabric has limited capacity"),
-            new State(
-                    "fabric/health/route_recovery_in_progress",
-                    "True",
-                    "a route of its NVLink fabric is being recovered"),
-            new State(
-                    "fabric/health/access_timeout_recovery", "True", "its NVLink fabric is recovering from a timeout"));
+            slowdown("sw_thermal_slowdown", "it is too hot, and the driver has slowed it"));
 
     private NvidiaStates() {}
 
-    private static State slowdown(String name, String reason) {
-        return new State("clocks_event_reasons/clocks_event_reason_" + name, "Active", reason);
+    private static NvidiaField slowdown(String name, String reason) {
+        return new NvidiaField("clocks_event_reasons/clocks_event_reason_" + name, "Active", reason);
     }
 
     static Optional<String> recovery(XmlElement gpu) {
-        return new State("gpu_recovery_action", ANY_BUT_NONE, "the driver asks for recovery: VALUE").of(gpu);
+        return new NvidiaField(
+                        "gpu_recovery_action",
+                        "(?!" + NvidiaFabric.RECOVERY_ACTIONS + "$)" + NvidiaField.ANY_BUT_NONE,
+                        "the driver asks for recovery: VALUE")
+                .of(gpu);
     }
 
     /** Returns why the GPU must get no task. */
@@ -83,7 +67,7 @@ final class NvidiaStates {
         return first(WARNINGS, gpu).or(() -> narrowLink(gpu, all)).or(() -> unreadableSensor(gpu));
     }
 
-    private static Optional<String> first(List<State> states, XmlElement gpu) {
+    private static Optional<String> first(List<NvidiaField> states, XmlElement gpu) {
         return states.stream().flatMap(state -> state.of(gpu).stream()).findFirst();
     }
 

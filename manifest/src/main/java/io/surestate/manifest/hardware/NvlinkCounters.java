@@ -22,7 +22,7 @@ public record NvlinkCounters(Map<String, Map<String, Long>> counted) {
 
     private static final long BYTES_PER_KIB = 1 << 10;
 
-    private static final Pattern GPU = Pattern.compile("GPU [0-9]{1,4}: .{0,200}\\(UUID: ([^)]{1,100})\\)");
+    static final Pattern GPU = Pattern.compile("GPU [0-9]{1,4}: .{0,200}\\(UUID: ([^)]{1,100})\\)");
     private static final Pattern DATA = Pattern.compile("(Link [0-9]{1,3}: Data [RT]x): ([0-9]{1,18}) KiB");
     /**
      * NVLink 5 has different error counters, plus some that grow on healthy links: packets and corrected "FEC Errors -

@@ -69,17 +69,18 @@ class DeviceReadingTest {
     void readsHowAnNvidiaGpuIsDoing() {
         assertThat(readings(HardwareFormat.NVIDIA_SMI_XML, GPU))
                 .containsExactly(new DeviceReading(
-                        "",
-                        DeviceTelemetry.newBuilder()
-                                .setUseMilli(870)
-                                .setMemoryUsedBytes(1L << 30)
-                                .setTemperatureCelsius(64)
-                                .setPowerWatts(552)
-                                .setPowerLimitWatts(700)
-                                .setClockMhz(1980)
-                                .setEccCorrected(5)
-                                .setLinkBitsPerSecond(10_000_000)
-                                .build()));
+                                "",
+                                DeviceTelemetry.newBuilder()
+                                        .setUseMilli(870)
+                                        .setMemoryUsedBytes(1L << 30)
+                                        .setTemperatureCelsius(64)
+                                        .setPowerWatts(552)
+                                        .setPowerLimitWatts(700)
+                                        .setClockMhz(1980)
+                                        .setEccCorrected(5)
+                                        .setLinkBitsPerSecond(10_000_000)
+                                        .build())
+                        .with(new DeviceMemory(1L << 30, List.of(), false)));
     }
 
     @ParameterizedTest

@@ -211,7 +211,8 @@ public final class AgentCore implements AgentLink.Events {
         }
         NodeSnapshot now = snapshot.get();
         boolean same = now.hasShapeOf(serving.snapshot());
-        if (!same && pace.mayRegister(nowMillis)) {
+        // A new NVLink domain does not wait for the backoff, since gangs would be placed in the old one meanwhile.
+        if (!same && (pace.mayRegister(nowMillis) || !now.hasNvlinkDomainOf(serving.snapshot()))) {
             LOG.info("Hardware of node {} changed, registering again", identity.nodeName());
             link.close(serving.stream(), false);
             lease.streamGone();

@@ -3,7 +3,6 @@ package io.surestate.agent.core;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.StepLimits;
-import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.ImageResolution;
@@ -34,7 +33,7 @@ final class Reports {
     /** Since when each allocation has had an unreported change. */
     private final Map<String, Long> changedMillis = new HashMap<>();
 
-    private final Map<Integer, DeviceHealth> reportedHealth = new HashMap<>();
+    private final Map<Integer, DeviceReport> reportedHealth = new HashMap<>();
 
     private NodeConditionList reportedConditions = NodeConditionList.getDefaultInstance();
     private Optional<HealthReport> reportedHooks = Optional.empty();
@@ -143,7 +142,9 @@ final class Reports {
     private List<DeviceReport> health(NodeSnapshot snapshot) {
         return snapshot.health().stream()
                 .filter(report -> reportedHealth.containsKey(report.getOrdinal())
-                        && reportedHealth.get(report.getOrdinal()) != report.getHealth())
+                        && !reportedHealth
+                                .get(report.getOrdinal())
+                                .equals(report.toBuilder().clearReason().build()))
                 .toList();
     }
 

@@ -3,10 +3,11 @@ package io.surestate.agent.device;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
-import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Link;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.hardware.DeviceReading;
+import io.surestate.manifest.hardware.TrayFabric;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,14 +27,14 @@ import java.util.stream.Collectors;
  *
  * @param part everything that is known, ascending by ordinal, with health
  * @param faults the fault of each unhealthy device, by ordinal
- * @param telemetry of devices that are there, ascending by ordinal
+ * @param readings of devices that are there, ascending by ordinal
  */
-record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTelemetry> telemetry) {
+record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceReading> readings) {
     static final DeviceInventory NONE = new DeviceInventory(NodeSpec.getDefaultInstance(), Map.of(), List.of());
 
     DeviceInventory {
         faults = Map.copyOf(faults);
-        telemetry = List.copyOf(telemetry);
+        readings = List.copyOf(readings);
     }
 
     /** From disk, which keeps health but not its reasons. */
@@ -43,6 +44,11 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
                 .collect(Collectors.toMap(
                         Device::getOrdinal, device -> "unhealthy before the agent restarted", (a, b) -> a));
         return new DeviceInventory(part, faults, List.of());
+    }
+
+    /** Returns an inventory without devices. */
+    static DeviceInventory inDomains(List<Domain> domains) {
+        return remembered(NodeSpec.newBuilder().addAllDomains(domains).build());
     }
 
     /** Without the devices at whose PCI address nothing is listed. */
@@ -123,9 +129,9 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
     private DeviceInventory numbered(DeviceIdentity identity, DeviceSource.Found found, Map<Integer, Integer> numbers) {
         TreeMap<Integer, Device> devices = new TreeMap<>();
         Map<Integer, String> reasons = new TreeMap<>();
-        Map<Integer, DeviceReading> readings = new HashMap<>();
-        found.readings().forEach(reading -> readings.put(reading.ordinal(), reading));
-        List<DeviceTelemetry> reported = new ArrayList<>();
+        Map<Integer, DeviceReading> fresh = new HashMap<>();
+        found.readings().forEach(reading -> fresh.put(reading.ordinal(), reading));
+        List<DeviceReading> reported = new ArrayList<>();
         Set<Integer> readable = new HashSet<>();
         for (Device device : found.part().getDevicesList()) {
             int ordinal = number(numbers, device.getOrdinal());
@@ -138,8 +144,8 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
                 known.setParentPlusOne(number(numbers, device.getParentPlusOne() - 1) + 1);
             }
             devices.put(ordinal, known.build());
-            Optional.ofNullable(readings.get(device.getOrdinal())).ifPresent(reading -> {
-                reported.add(reading.telemetry().toBuilder().setOrdinal(ordinal).build());
+            Optional.ofNullable(fresh.get(device.getOrdinal())).ifPresent(reading -> {
+                reported.add(reading.numbered(ordinal));
                 if (!reading.fault().isEmpty()) {
                     reasons.put(ordinal, reading.fault());
                 }
@@ -152,9 +158,9 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
                                 ? DeviceHealth.DEVICE_HEALTH_UNHEALTHY
                                 : DeviceHealth.DEVICE_HEALTH_HEALTHY)
                 .build());
-        reported.sort(Comparator.comparingInt(DeviceTelemetry::getOrdinal));
+        reported.sort(Comparator.comparingInt(DeviceReading::ordinal));
         return new DeviceInventory(
-                part(found.part(), numbers, devices.values(), readable.size() < devices.size()), reasons, reported);
+                part(found, numbers, devices.values(), readable.size() < devices.size()), reasons, reported);
     }
 
     private static int number(Map<Integer, Integer> numbers, int local) {
@@ -186,7 +192,12 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
         }
     }
 
-    private NodeSpec part(NodeSpec found, Map<Integer, Integer> numbers, Collection<Device> devices, boolean away) {
+    /** A tray that takes no GPU tasks keeps its links, so that jobs which need them wait instead of being refused. */
+    private NodeSpec part(
+            DeviceSource.Found finding, Map<Integer, Integer> numbers, Collection<Device> devices, boolean away) {
+        NodeSpec found = finding.part();
+        boolean closed =
+                !TrayFabric.booting("").after(finding.readings()).state().takesTasks();
         Map<List<Integer>, Link> links = new LinkedHashMap<>();
         for (Link link : found.getLinksList()) {
             Link known = link.toBuilder()
@@ -195,12 +206,12 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
                     .build();
             links.put(pair(known), known);
         }
-        if (away) {
+        if (away || closed) {
             Set<Integer> known = new HashSet<>();
             devices.forEach(device -> known.add(device.getOrdinal()));
             part.getLinksList().stream()
                     .filter(link -> known.contains(link.getFromOrdinal()) && known.contains(link.getToOrdinal()))
-                    .forEach(link -> links.putIfAbsent(pair(link), link));
+                    .forEach(link -> links.merge(pair(link), link, (now, before) -> closed ? before : now));
         }
         NodeSpec.Builder all =
                 found.toBuilder().clearDevices().addAllDevices(devices).clearLinks();

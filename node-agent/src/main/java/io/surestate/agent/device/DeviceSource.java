@@ -1,5 +1,6 @@
 package io.surestate.agent.device;
 
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.hardware.DeviceReading;
 import java.util.List;
@@ -14,6 +15,11 @@ public interface DeviceSource {
     String name();
 
     Finding refresh();
+
+    /** Returns the domains that the source gives the node after a finding, given those that it gave before. */
+    default List<Domain> domains(List<Domain> before, Finding finding) {
+        return finding instanceof Found found ? found.part().getDomainsList() : List.of();
+    }
 
     /** The result of a poll. */
     sealed interface Finding {}
@@ -50,6 +56,11 @@ public interface DeviceSource {
         public Found {
             readings = List.copyOf(readings);
             stableIds = Map.copyOf(stableIds);
+        }
+
+        Found inDomains(List<Domain> domains) {
+            return new Found(
+                    part.toBuilder().clearDomains().addAllDomains(domains).build(), readings, trouble, stableIds);
         }
     }
 }

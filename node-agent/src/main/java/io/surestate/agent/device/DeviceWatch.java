@@ -5,7 +5,10 @@ import io.surestate.api.DeviceCondition;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.manifest.hardware.DeviceMemory;
+import io.surestate.manifest.hardware.DeviceReading;
 import io.surestate.manifest.hardware.NodeRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges the results of all device sources into the node's snapshot. {@link #refresh} blocks as long as the source and may
- * run concurrently for different sources; any thread may read the result.
+ * Merges the results of all device sources into the node's snapshot. {@link #refresh} blocks as long as the source and
+ * runs concurrently for different sources; any thread may read the result.
  */
 public final class DeviceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceWatch.class);
@@ -41,10 +44,12 @@ public final class DeviceWatch {
     private final Conditions conditions = new Conditions();
     private Ordinals ordinals;
     private Map<String, String> faults = Map.of();
+    private Map<Integer, String> leftoverMemory = Map.of();
     private UnaryOperator<NodeSpec> rating = UnaryOperator.identity();
     private UnaryOperator<NodeSpec> imexChannels = UnaryOperator.identity();
     private volatile NodeSnapshot snapshot;
     private volatile List<DeviceTelemetry> telemetry = List.of();
+    private volatile Map<Integer, DeviceMemory> memory = Map.of();
 
     /**
      * @param machine what the node has without devices that need a source
@@ -80,6 +85,12 @@ public final class DeviceWatch {
 
     /** Polls one source and merges its result. */
     public void refresh(DeviceSource source) {
+        synchronized (source) {
+            poll(source);
+        }
+    }
+
+    private void poll(DeviceSource source) {
         DeviceSource.Finding finding = query(source);
         Map<DeviceCondition, String> problems = check(source.name(), finding);
         synchronized (this) {
@@ -87,13 +98,17 @@ public final class DeviceWatch {
                 problems.keySet().forEach(condition -> conditions.clear(condition.conditionName()));
             }
             problems.forEach((condition, reason) -> conditions.observed(condition.conditionName(), reason));
-            conditions.observed("discovery/" + source.name(), taken(source.name(), finding));
+            conditions.observed("discovery/" + source.name(), taken(source, finding));
             conditions.observed("degraded/" + source.name(), warnings(source.name(), finding));
             snapshot = compose();
-            telemetry = inventories.values().stream()
-                    .flatMap(inventory -> inventory.telemetry().stream())
-                    .sorted(Comparator.comparingInt(DeviceTelemetry::getOrdinal))
+            List<DeviceReading> readings = inventories.values().stream()
+                    .flatMap(inventory -> inventory.readings().stream())
+                    .sorted(Comparator.comparingInt(DeviceReading::ordinal))
                     .toList();
+            telemetry = readings.stream().map(DeviceReading::telemetry).toList();
+            Map<Integer, DeviceMemory> used = new HashMap<>();
+            readings.forEach(reading -> reading.memory().ifPresent(of -> used.put(reading.ordinal(), of)));
+            memory = Map.copyOf(used);
         }
     }
 
@@ -126,6 +141,12 @@ public final class DeviceWatch {
      */
     public synchronized void setFaults(Map<String, String> reasons) {
         faults = Map.copyOf(reasons);
+        snapshot = compose();
+    }
+
+    /** Sets all the devices that are withheld because a task has left their memory taken, each with its reason. */
+    public synchronized void setLeftoverMemory(Map<Integer, String> reasons) {
+        leftoverMemory = Map.copyOf(reasons);
         snapshot = compose();
     }
 
@@ -178,10 +199,12 @@ public final class DeviceWatch {
     }
 
     /** Returns the problem; empty if none. */
-    private String taken(String source, DeviceSource.Finding finding) {
+    private String taken(DeviceSource from, DeviceSource.Finding finding) {
+        String source = from.name();
         DeviceInventory before = inventory(source);
+        List<Domain> domains = from.domains(before.part().getDomainsList(), finding);
         if (finding instanceof DeviceSource.Found found) {
-            return taken(source, found);
+            return taken(source, found.inDomains(domains));
         }
         if (finding instanceof DeviceSource.Failed failed) {
             DeviceInventory after = before.withFaults(failed.faults());
@@ -192,7 +215,7 @@ public final class DeviceWatch {
             return failed.reason();
         }
         boolean had = everFound.contains(source) && before.part().getDevicesCount() > 0;
-        inventories.put(source, had ? before.withoutTelemetry() : DeviceInventory.NONE);
+        inventories.put(source, had ? before.withoutTelemetry() : DeviceInventory.inDomains(domains));
         return had ? source + ": the program is gone (expected: where it was)" : "";
     }
 
@@ -263,7 +286,8 @@ public final class DeviceWatch {
                 device.setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
             }
         }
-        return new NodeSnapshot(imexChannels.apply(rating.apply(spec.build())), reasons, conditions.reported());
+        return new NodeSnapshot(imexChannels.apply(rating.apply(spec.build())), reasons, conditions.reported())
+                .withLeftoverMemory(leftoverMemory);
     }
 
     private NodeSpec composed(Collection<DeviceInventory> all) {
@@ -297,6 +321,11 @@ public final class DeviceWatch {
     /** What is known now. */
     public NodeSnapshot snapshot() {
         return snapshot;
+    }
+
+    /** Returns who uses the memory of each device whose tool tells that, by ordinal. */
+    public Map<Integer, DeviceMemory> memory() {
+        return memory;
     }
 
     /** The devices' latest telemetry, by ordinal. */

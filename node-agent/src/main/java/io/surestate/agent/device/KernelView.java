@@ -10,4 +10,13 @@ public interface KernelView {
 
     /** What is opened to use the device; none = unknown. */
     List<String> files(Device device);
+
+    /** Returns how much of the device's memory is the kernel's page cache. */
+    default long pageCacheBytes(Device device) {
+        return 0;
+    }
+
+    default boolean hasProcess(long pid) {
+        return ProcessHandle.of(pid).isPresent();
+    }
 }

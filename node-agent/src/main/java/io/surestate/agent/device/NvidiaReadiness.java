@@ -3,7 +3,8 @@ package io.surestate.agent.device;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
-import io.surestate.manifest.hardware.DeviceReading;
+import io.surestate.manifest.hardware.FabricState;
+import io.surestate.manifest.hardware.TrayFabric;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,21 +62,13 @@ public final class NvidiaReadiness implements Readiness {
     }
 
     private String fabric(DeviceSource.Found found) {
-        List<DeviceReading> readings = found.readings().stream()
-                .filter(reading -> reading.fault().isEmpty())
-                .toList();
-        for (DeviceReading reading : readings) {
-            DeviceReading.Fabric fabric = reading.fabric();
-            if (!fabric.isReady()) {
-                return "GPU " + reading.ordinal() + " has the fabric state " + fabric.state()
-                        + (fabric.status().isEmpty() ? "" : " with status " + fabric.status()) + "; "
-                        + START_FABRIC_MANAGER + ", or check the rack's NVLink switches";
-            }
+        TrayFabric tray = TrayFabric.booting("").after(found.readings());
+        if (tray.state() != FabricState.BOOTING && !tray.state().takesTasks()) {
+            return tray.problem();
         }
         // GPUs before Hopper report no state, and need Fabric Manager all the same.
-        boolean stateless = !readings.isEmpty()
-                && readings.stream()
-                        .allMatch(reading -> reading.fabric().state().isEmpty());
+        boolean stateless = tray.state() == FabricState.NONE
+                && found.readings().stream().anyMatch(reading -> reading.fault().isEmpty());
         return stateless && hasSwitches() && !fabricManager.runs()
                 ? "the node has NVSwitches, and Fabric Manager does not run; " + START_FABRIC_MANAGER
                 : "";

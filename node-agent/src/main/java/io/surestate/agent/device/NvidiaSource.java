@@ -1,8 +1,12 @@
 package io.surestate.agent.device;
 
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
+import io.surestate.manifest.hardware.DeviceMemory;
+import io.surestate.manifest.hardware.DeviceReading;
+import io.surestate.manifest.hardware.TrayFabric;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * NVIDIA GPUs, with the UUIDs and profiles of MIG instances from {@code nvidia-smi -L} (NVIDIA MIG User Guide, "MIG Device Names").
+ * NVIDIA GPUs, with the state of their links, and with the UUIDs and profiles of MIG instances from {@code nvidia-smi -L} (NVIDIA MIG User Guide, "MIG Device Names").
  * Instances stay numbered by GPU, GPU instance and compute instance, which are known also when that list fails. Not thread-safe.
  */
 final class NvidiaSource implements DeviceSource {
@@ -20,12 +24,17 @@ final class NvidiaSource implements DeviceSource {
 
     private final Program program;
     private final DeviceSource gpus;
+    private final KernelView kernel;
+    private final NvlinkPolling links;
+    private final InactiveLinks inactive = new InactiveLinks();
 
     private record Instance(String profile, String uuid) {}
 
     NvidiaSource(Program.Bounds bounds, KernelView kernel) {
         program = new Program("nvidia-smi", bounds);
-        gpus = new SmiSource(SmiSource.Tool.NVIDIA, program, kernel);
+        this.kernel = kernel;
+        links = new NvlinkPolling(new NvidiaSmi(program));
+        gpus = new SmiSource(SmiSource.Tool.NVIDIA, program, kernel, links::poll);
     }
 
     @Override
@@ -36,12 +45,38 @@ final class NvidiaSource implements DeviceSource {
     @Override
     public Finding refresh() {
         Finding finding = gpus.refresh();
-        return finding instanceof Found found
-                        && found.part().getDevicesList().stream().anyMatch(device -> device.getParentPlusOne() > 0)
+        if (!(finding instanceof Found listed)) {
+            return finding;
+        }
+        List<DeviceReading> readings = inactive.addTo(listed.readings(), listed.part(), links.status()).stream()
+                .map(reading -> withLiveUsers(reading, listed.part().getDevices(reading.ordinal())))
+                .toList();
+        Found found = new Found(listed.part(), readings, listed.trouble());
+        return found.part().getDevicesList().stream().anyMatch(device -> device.getParentPlusOne() > 0)
                 ? named(
                         found,
                         instances(SmiSource.printed(program.run(List.of("-L"))).text()))
-                : finding;
+                : found;
+    }
+
+    /** The driver may list a process that has exited, and counts the page cache in a GPU's NUMA node as used. */
+    private DeviceReading withLiveUsers(DeviceReading reading, Device device) {
+        return reading.memory()
+                .filter(memory -> memory.usedBytes() > 0)
+                .map(memory -> reading.with(new DeviceMemory(
+                        Math.max(0, memory.usedBytes() - kernel.pageCacheBytes(device)),
+                        memory.users().stream()
+                                .filter(user -> kernel.hasProcess(user.pid()))
+                                .toList(),
+                        memory.desktop())))
+                .orElse(reading);
+    }
+
+    @Override
+    public List<Domain> domains(List<Domain> before, Finding finding) {
+        TrayFabric tray =
+                TrayFabric.booting(before.isEmpty() ? "" : before.get(0).getName());
+        return (finding instanceof Found found ? tray.after(found.readings()) : tray).domains();
     }
 
     private static Found named(Found found, Map<String, List<Instance>> instances) {

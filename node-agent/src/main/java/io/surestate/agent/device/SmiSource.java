@@ -4,6 +4,7 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
 import io.surestate.manifest.hardware.AmdSmiJson;
+import io.surestate.manifest.hardware.DeviceReading;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HardwareFormat;
@@ -15,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Lists devices and their links with a vendor's SMI tool. The link matrix is queried when the devices change, and
+ * Lists devices and their links with a vendor's SMI tool. The link matrix is queried when the devices or their links change, and
  * retried periodically after a failure. Not thread-safe.
  */
 public final class SmiSource implements DeviceSource {
@@ -27,6 +29,7 @@ public final class SmiSource implements DeviceSource {
     private final Tool tool;
     private final Program program;
     private final KernelView kernel;
+    private final Predicate<List<DeviceReading>> linksChanged;
     private List<String> wired = List.of();
     private NodeSpec wiring = NodeSpec.getDefaultInstance();
     private String trouble = "";
@@ -75,6 +78,12 @@ public final class SmiSource implements DeviceSource {
     }
 
     public SmiSource(Tool tool, Program program, KernelView kernel) {
+        this(tool, program, kernel, readings -> false);
+    }
+
+    /** @param linksChanged is asked once after each listing whether the link matrix must be read again */
+    SmiSource(Tool tool, Program program, KernelView kernel, Predicate<List<DeviceReading>> linksChanged) {
+        this.linksChanged = linksChanged;
         this.tool = tool;
         this.program = program;
         this.kernel = kernel;
@@ -101,7 +110,7 @@ public final class SmiSource implements DeviceSource {
                     tool.reportsFaultsAsErrors() ? messages : printed(result).text(),
                     "");
             NodeSpec spec = listed.nodes().get(0).getSpec();
-            learnWiring(spec);
+            learnWiring(spec, linksChanged.test(listed.readings()));
             boolean explained = listed.readings().stream()
                     .anyMatch(reading -> !reading.fault().isEmpty());
             return new Found(
@@ -139,19 +148,22 @@ public final class SmiSource implements DeviceSource {
         throw new HardwareException(result instanceof Program.Failed failed ? failed.reason() : name + ": is gone");
     }
 
-    private void learnWiring(NodeSpec listed) {
+    private void learnWiring(NodeSpec listed, boolean changed) {
         List<Device> whole = listed.getDevicesList().stream()
                 .filter(device -> device.getParentPlusOne() == 0)
                 .toList();
         List<String> ids = whole.stream().map(Device::getHardwareId).toList();
         boolean failedLongAgo = !trouble.isEmpty() && ++pollsSinceProblem >= POLLS_UNTIL_RETRY;
-        if (ids.equals(wired) && !failedLongAgo) {
+        boolean same = ids.equals(wired);
+        if (same && !changed && !failedLongAgo) {
             return;
         }
         wired = ids;
         pollsSinceProblem = 0;
         // The query fails while a GPU is lost, and the others are still wired as they were.
-        wiring = ids.contains("") && wiring.getDevicesCount() == ids.size() ? wiring : NodeSpec.getDefaultInstance();
+        wiring = (same || ids.contains("")) && wiring.getDevicesCount() == ids.size()
+                ? wiring
+                : NodeSpec.getDefaultInstance();
         trouble = "";
         if (whole.isEmpty()) {
             return;

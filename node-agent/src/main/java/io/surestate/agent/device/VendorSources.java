@@ -14,6 +14,14 @@ public final class VendorSources {
         return Map.of(SmiSource.Tool.NVIDIA.program(), nvidia, SmiSource.Tool.ASCEND.program(), ascend);
     }
 
+    /** Returns NVIDIA's among the sources of a node. */
+    public static DeviceSource nvidia(List<DeviceSource> sources) {
+        return sources.stream()
+                .filter(NvidiaSource.class::isInstance)
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** NVIDIA, AMD and Ascend, in this order. */
     public static List<DeviceSource> all(Program.Bounds bounds, KernelView kernel) {
         return List.of(

@@ -21,6 +21,7 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
     private static final List<String> NVIDIA_COMMON =
             List.of("/dev/nvidia-uvm", "/dev/nvidia-uvm-tools", "/dev/nvidiactl");
 
+    private static final Pattern PAGE_CACHE = Pattern.compile("(?:Active|Inactive)\\(file\\):\\s*(\\d{1,14}) kB");
     private static final String AMD_COMMON = "/dev/kfd";
 
     @Override
@@ -37,6 +38,25 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
             case "AMD" -> amd(device.getPciAddress());
             default -> List.of();
         };
+    }
+
+    /** The NUMA node of a MIG instance is unknown, so the page cache of all nodes without cores counts for it. */
+    @Override
+    public long pageCacheBytes(Device device) {
+        Path nodes = sysfs.resolve("devices/system/node");
+        List<Path> own = device.getParentPlusOne() > 0
+                ? SysfsFiles.list(nodes).stream()
+                        .filter(node -> SysfsFiles.text(node.resolve("cpulist")).isBlank())
+                        .toList()
+                : new GpuMemoryNodes(proc)
+                        .of(device).map(node -> nodes.resolve("node" + node)).stream()
+                                .toList();
+        return own.stream()
+                .flatMap(node -> PAGE_CACHE
+                        .matcher(SysfsFiles.text(node.resolve("meminfo")))
+                        .results())
+                .mapToLong(kibibytes -> Long.parseLong(kibibytes.group(1)) << 10)
+                .sum();
     }
 
     private List<String> nvidia(String address, String id) {

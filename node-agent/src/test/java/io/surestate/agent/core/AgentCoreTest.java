@@ -180,6 +180,21 @@ class AgentCoreTest {
     }
 
     @Test
+    void eachNewNvlinkDomainIsRegisteredAtOnce() {
+        lease(9);
+        for (int clique = 1; clique <= 5; clique++) {
+            NodeSpec.Builder spec = snapshot.spec().toBuilder().clearDomains();
+            spec.addDomainsBuilder().setLevel("nvlink").setName("c." + clique);
+            snapshot = NodeSnapshot.of(spec.build());
+            pass(100);
+            assertThat(link.hellos()).hasSize(1 + clique);
+            receive(ServerMessage.newBuilder()
+                    .setWelcome(Welcome.newBuilder().setEpoch(10 + clique).setHeartbeatMillis(1_000))
+                    .build());
+        }
+    }
+
+    @Test
     void aNodeThatKeepsBecomingAnotherSaysSoEverMoreSlowlyAndKeepsItsLease() {
         lease(9);
         for (int second = 0; second < 1_000; second++) {

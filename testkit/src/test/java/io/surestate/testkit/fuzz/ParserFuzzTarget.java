@@ -14,6 +14,7 @@ import io.surestate.manifest.hardware.HardwareFormat;
 import io.surestate.manifest.hardware.HardwareSource;
 import io.surestate.manifest.hardware.NvidiaSmiXml;
 import io.surestate.manifest.hardware.NvlinkCounters;
+import io.surestate.manifest.hardware.NvlinkStatus;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import io.surestate.server.replication.raft.SegmentFuzzTarget;
@@ -46,6 +47,7 @@ public final class ParserFuzzTarget {
         text("nvlink", output -> {
             NvlinkCounters.bytes(output);
             NvlinkCounters.errors(output);
+            NvlinkStatus.read(output);
         });
         text("job", manifest -> new ManifestReader().readJob("file", manifest));
         text("kubernetes", manifest -> {

@@ -60,7 +60,7 @@ class GpuNodeTest {
                     .isZero();
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(api.job("train").getPendingReason())
-                            .contains("nvlink-fabric on n1: GPU 0 has the fabric state In Progress"));
+                            .contains("nvlink-fabric on n1: registering: GPU 0 has the fabric state In Progress"));
             assertThat(shell.run("ssctl slurm squeue -h -o %r").output()).contains("Devices not ready");
             UserShell.Result early = shell.run("ssctl node test n1");
             assertThat(early.exitCode()).isOne();

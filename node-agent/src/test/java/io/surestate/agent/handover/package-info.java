@@ -1,0 +1,4 @@
+@NullMarked
+package io.surestate.agent.handover;
+
+import org.jspecify.annotations.NullMarked;
