@@ -3,6 +3,7 @@ package io.surestate.agent;
 import io.surestate.agent.device.DeviceSource;
 import io.surestate.agent.device.DeviceWatch;
 import io.surestate.api.limits.AgentLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +22,13 @@ final class DevicePolling {
      * their lease renewed, and later results trigger a new registration.
      */
     static void start(DeviceWatch devices, List<DeviceSource> sources, AgentThreads threads) {
-        CountDownLatch polled = new CountDownLatch(sources.size());
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(INITIAL_DISCOVERY_MILLIS_MAX);
+        // Devices are numbered as they are found, so a new node asks its sources in order.
+        boolean inOrder = !devices.hasOrdinals();
+        List<CountDownLatch> polls = new ArrayList<>();
         for (DeviceSource source : sources) {
+            CountDownLatch polled = new CountDownLatch(1);
+            polls.add(polled);
             var unused = threads.devices()
                     .scheduleWithFixedDelay(
                             () -> {
@@ -32,11 +38,19 @@ final class DevicePolling {
                             0,
                             AgentLimits.DEVICE_LOOK_MILLIS,
                             TimeUnit.MILLISECONDS);
-        }
-        try {
-            if (!polled.await(INITIAL_DISCOVERY_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-                LOG.warn("Initial device discovery timed out after {} ms", INITIAL_DISCOVERY_MILLIS_MAX);
+            if (inOrder) {
+                await(polled, deadline);
             }
+        }
+        polls.forEach(polled -> await(polled, deadline));
+        if (polls.stream().anyMatch(polled -> polled.getCount() > 0)) {
+            LOG.warn("Initial device discovery timed out after {} ms", INITIAL_DISCOVERY_MILLIS_MAX);
+        }
+    }
+
+    private static void await(CountDownLatch polled, long deadlineNanos) {
+        try {
+            var unused = polled.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -99,6 +99,23 @@ class AgentDevicesTest {
     }
 
     @Test
+    void aNewNodeNumbersItsDevicesInTheOrderOfTheSourcesAndNotOfTheirAnswers() throws IOException {
+        Path tools = Files.createDirectory(root.resolve("tools"));
+        Path quick = Files.createDirectory(root.resolve("quick"));
+        FakeTools.nvidia(quick, Gpu.healthy(0));
+        FakeTools.write(tools, "nvidia-smi", "[ $1 != -q ] || sleep 0.5; exec " + quick + "/nvidia-smi \"$@\"");
+        FakeTools.write(tools, "dpus", "echo 'devices: [{ordinal: 0, kind: DPU, vendor: V, model: M, hardwareId: d}]'");
+        program.start("discovery: {programPath: \"" + tools + ":/usr/bin:/bin\", plugins: [" + tools + "/dpus]}\n");
+
+        await(
+                "both devices",
+                () -> leader.hellos.stream().anyMatch(hello -> hello.getSpec().getDevicesCount() == 2));
+        assertThat(leader.hellos.get(leader.hellos.size() - 1).getSpec().getDevicesList())
+                .extracting(Device::getVendor)
+                .containsExactly("NVIDIA", "V");
+    }
+
+    @Test
     void sharesAreEnforcedOnlyWhileMpsAnswers() throws IOException {
         Path mps = FakeMps.in(root).pipeDirectory();
         FakeTools.nvidia(mps, Gpu.healthy(0));

@@ -318,6 +318,11 @@ public final class DeviceWatch {
         return spec.addAllDevices(new ArrayList<>(devices.values())).build();
     }
 
+    /** Returns whether this node has ever numbered a device. */
+    public synchronized boolean hasOrdinals() {
+        return !ordinals.slots().isEmpty();
+    }
+
     /** What is known now. */
     public NodeSnapshot snapshot() {
         return snapshot;
