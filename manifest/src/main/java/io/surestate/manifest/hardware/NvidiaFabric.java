@@ -2,6 +2,7 @@ package io.surestate.manifest.hardware;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads a GPU's state in its fabric from {@code nvidia-smi -q -x}. None of these states is a fault of the GPU: they can reach a whole
@@ -97,7 +98,9 @@ final class NvidiaFabric {
                 completed || !domain.isEmpty() ? FabricState.HEALTHY : FabricState.NONE,
                 domain,
                 "",
-                !NvidiaHealth.value(gpu, "fabric", "health", "summary").isEmpty());
+                Stream.of("summary", "bandwidth")
+                        .anyMatch(field -> !NvidiaHealth.value(gpu, "fabric", "health", field)
+                                .isEmpty()));
         for (Rule rule : RULES) {
             Optional<String> detail = rule.field().of(gpu);
             if (detail.isPresent()) {

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * @param inactive is 1 if the tool says only that all links are inactive
  */
 public record NvlinkStatus(int active, int inactive) {
+    public static final NvlinkStatus NONE = new NvlinkStatus(0, 0);
     public static final List<String> ARGUMENTS = List.of("nvlink", "-s");
 
     private static final Pattern LINK = Pattern.compile("Link [0-9]{1,3}: (.*)");

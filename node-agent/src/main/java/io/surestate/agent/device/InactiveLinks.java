@@ -20,7 +20,7 @@ public final class InactiveLinks {
     /**
      * Returns the readings of a node's devices, with the state that follows from their links.
      *
-     * @param links has the status of each GPU by its UUID
+     * @param links has the status of each GPU by its UUID; the tool may omit inactive links, and a GPU without others
      */
     public List<DeviceReading> addTo(List<DeviceReading> readings, NodeSpec node, Map<String, NvlinkStatus> links) {
         return readings.stream().map(reading -> addTo(reading, node, links)).toList();
@@ -29,7 +29,7 @@ public final class InactiveLinks {
     private DeviceReading addTo(DeviceReading reading, NodeSpec node, Map<String, NvlinkStatus> links) {
         Device gpu = node.getDevices(reading.ordinal());
         GpuFabric fabric = reading.fabric();
-        NvlinkStatus status = links.get(gpu.getHardwareId());
+        NvlinkStatus status = links.getOrDefault(gpu.getHardwareId(), NvlinkStatus.NONE);
         boolean switched = fabric.state() != FabricState.NONE;
         // MIG turns off the links of a GPU, and so those of the peers that are wired directly to it.
         if (node.getDevicesList().stream()
@@ -38,7 +38,7 @@ public final class InactiveLinks {
             mostActive.remove(gpu.getHardwareId());
             return reading;
         }
-        if (status == null || !fabric.state().takesTasks()) {
+        if (gpu.getParentPlusOne() > 0 || !fabric.state().takesTasks()) {
             return reading;
         }
         int expected = mostActive.merge(gpu.getHardwareId(), status.active(), Math::max);
@@ -54,7 +54,7 @@ public final class InactiveLinks {
     private static int mostAmongPeers(Device gpu, NodeSpec node, Map<String, NvlinkStatus> links) {
         return node.getDevicesList().stream()
                 .filter(peer -> peer.getModel().equals(gpu.getModel()))
-                .mapToInt(peer -> links.getOrDefault(peer.getHardwareId(), new NvlinkStatus(0, 0))
+                .mapToInt(peer -> links.getOrDefault(peer.getHardwareId(), NvlinkStatus.NONE)
                         .active())
                 .max()
                 .orElse(0);

@@ -1,8 +1,10 @@
 package io.surestate.agent.device;
 
+import io.surestate.daemon.Program;
 import io.surestate.manifest.hardware.DeviceReading;
 import io.surestate.manifest.hardware.FabricState;
 import io.surestate.manifest.hardware.NvlinkStatus;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -33,10 +35,11 @@ final class NvlinkPolling {
         }
         pollsToSkip = POLLS_BETWEEN_READINGS;
         Map<String, NvlinkStatus> before = status;
-        Map<String, NvlinkStatus> read = NvlinkStatus.read(
-                SmiSource.printed(tool.query(NvlinkStatus.ARGUMENTS)).text());
-        // A query that fails says nothing of the links.
-        status = read.isEmpty() ? before : read;
+        Program.Result result = tool.query(NvlinkStatus.ARGUMENTS);
+        // A query that fails says nothing of the GPUs that it omits.
+        Map<String, NvlinkStatus> read = new HashMap<>(result instanceof Program.Output ? Map.of() : before);
+        read.putAll(NvlinkStatus.read(SmiSource.printed(result).text()));
+        status = Map.copyOf(read);
         return !sameStates || !status.equals(before);
     }
 

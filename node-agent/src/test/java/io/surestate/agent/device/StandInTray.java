@@ -25,6 +25,7 @@ final class StandInTray {
     final int[] active = {LINKS, LINKS, LINKS, LINKS};
     String model = "NVIDIA GB200";
     boolean driverLoaded = true;
+    boolean omitsInactiveLinks;
 
     private final Path root;
     private DeviceSource source;
@@ -77,7 +78,7 @@ final class StandInTray {
             matrix.append('\n');
         }
         write("-q", driverLoaded ? gpus + "</nvidia_smi_log>\n" : "");
-        write("nvlink", links.toString());
+        write("nvlink", omitsInactiveLinks ? links.toString().replaceAll("(?i).*inactive.*\n", "") : links.toString());
         write("topo", matrix.toString());
         for (int i = 0; i < times; i++) {
             watch.refresh(source);

@@ -250,6 +250,28 @@ class TrayFabricTest {
         assertThat(tray.watch().snapshot().faults()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, 18, degraded/nvidia-smi", "0, 18, nvlink-fabric", "0, 0, nvlink-fabric"})
+    void linksAreAlsoMissedIfTheToolOmitsThemAndPrintsNoSummary(int first, int others, String condition) {
+        tray.omitsInactiveLinks = true;
+        tray.set(registered(7, "<bandwidth>Full</bandwidth>"));
+        tray.poll(1);
+        Arrays.setAll(tray.active, gpu -> gpu == 0 ? first : others);
+        tray.poll(NvlinkPolling.POLLS_BETWEEN_READINGS);
+
+        assertThat(tray.conditions()).containsOnlyKeys(condition);
+    }
+
+    @Test
+    void aQueryOfTheLinksThatFailsChangesNothing() {
+        List<Link> links = tray.poll(1).spec().getLinksList();
+        FakeTools.write(
+                root, "nvidia-smi", "[ $1 = -q ] && exec cat " + root + "/-q; head -n 19 " + root + "/$1; exit 255");
+
+        assertThat(tray.settle().spec().getLinksList()).isEqualTo(links);
+        assertThat(tray.conditions()).isEmpty();
+    }
+
     @Test
     void linksThatComeUpLateAreFoundAndTheMatrixIsReadOnlyThen() throws IOException {
         tray.set("");
