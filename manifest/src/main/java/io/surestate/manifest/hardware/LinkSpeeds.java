@@ -9,8 +9,8 @@ import java.util.OptionalLong;
  *
  * <p>NVLink (NVIDIA, "NVLink and NVLink Switch", and the architecture papers of each generation; both directions of all
  * links together): 1st, P100, 4 links, 160 GB/s; 2nd, V100, 6 links, 300 GB/s; 3rd, A100, 12 links, 600 GB/s; 4th, H100
- * and H200, 18 links, 900 GB/s; 5th, Blackwell, 18 links, 1,800 GB/s. Boards of the Ampere GA102 (A40, RTX A6000) have
- * 4 links, 112.5 GB/s together.
+ * and H200, 18 links, 900 GB/s; 5th, Blackwell, 18 links, 1,800 GB/s; 6th, Rubin, 36 links, 3,600 GB/s. Boards of the
+ * Ampere GA102 (A40, RTX A6000) have 4 links, 112.5 GB/s together.
  *
  * <p>AMD Infinity Fabric (data sheets of the Instinct accelerators; both directions of one link): MI50, MI60 and MI100
  * 92 GB/s, MI200 series 100 GB/s, MI300 series 128 GB/s.
@@ -24,6 +24,8 @@ final class LinkSpeeds {
     static final long NVLINK_2_TO_4 = 25 * BITS_PER_GB;
 
     private static final long NVLINK_5 = 50 * BITS_PER_GB;
+    private static final long NVLINK_6 = 50 * BITS_PER_GB;
+    private static final int LINKS_MAX_BEFORE_NVLINK_6 = 18;
     private static final long NVLINK_GA102 = 14_062_500L * 8_000;
     private static final long XGMI_MI100 = 46 * BITS_PER_GB;
     private static final long XGMI_MI200 = 50 * BITS_PER_GB;
@@ -35,6 +37,8 @@ final class LinkSpeeds {
 
     private static final List<Entry> MODELS = List.of(
             new Entry("gb10", 0),
+            new Entry("rubin", NVLINK_6),
+            new Entry("vr200", NVLINK_6),
             new Entry("gb200", NVLINK_5),
             new Entry("gb300", NVLINK_5),
             new Entry("b200", NVLINK_5),
@@ -70,6 +74,11 @@ final class LinkSpeeds {
                 .findFirst();
     }
 
+    /** Returns the speed that the number of a GPU's NVLinks implies. The driver calls a Rubin only "NVIDIA Graphics Device". */
+    static OptionalLong ofLinkCount(int links) {
+        return links > LINKS_MAX_BEFORE_NVLINK_6 ? OptionalLong.of(NVLINK_6) : OptionalLong.empty();
+    }
+
     /** By CUDA compute capability in tens: 80 is 8.0. */
     static OptionalLong ofComputeCapability(int capability) {
         return switch (capability) {
@@ -77,6 +86,7 @@ final class LinkSpeeds {
             case 70, 80, 90 -> OptionalLong.of(NVLINK_2_TO_4);
             case 86 -> OptionalLong.of(NVLINK_GA102);
             case 100, 103 -> OptionalLong.of(NVLINK_5);
+            case 107 -> OptionalLong.of(NVLINK_6);
             default -> OptionalLong.empty();
         };
     }
@@ -103,6 +113,7 @@ final class LinkSpeeds {
             case 3 -> OptionalLong.of(12 * NVLINK_2_TO_4);
             case 4 -> OptionalLong.of(18 * NVLINK_2_TO_4);
             case 5 -> OptionalLong.of(18 * NVLINK_5);
+            case 6 -> OptionalLong.of(36 * NVLINK_6);
             default -> OptionalLong.empty();
         };
     }

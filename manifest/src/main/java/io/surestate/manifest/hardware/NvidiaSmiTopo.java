@@ -77,7 +77,12 @@ final class NvidiaSmiTopo implements HardwareReader {
                 String path = matrix.between(gpus.get(from), gpus.get(to));
                 Matcher nvlink = NVLINK.matcher(path);
                 if (nvlink.matches()) {
-                    builder.link(from, to, "NVLINK", Integer.parseInt(nvlink.group(1)) * speed(source, builder));
+                    int links = Integer.parseInt(nvlink.group(1));
+                    builder.link(
+                            from,
+                            to,
+                            "NVLINK",
+                            links * LinkSpeeds.ofLinkCount(links).orElseGet(() -> speed(source, builder)));
                 } else if (!path.isEmpty() && !path.equals("N/A")) {
                     builder.link(from, to, path, 0);
                 }
@@ -128,11 +133,12 @@ final class NvidiaSmiTopo implements HardwareReader {
                 matrix.names().stream().filter(name -> !name.startsWith("GPU")).toList()) {
             String name = legend.getOrDefault(nic, nic);
             members.put(nic, "nic " + name);
-            // The tool lists what has RDMA verbs; a name such as mlx5_0 is one of those.
+            // The tool lists only what has RDMA verbs. Old versions have no legend, and name the columns after the
+            // adapters.
             builder.spec()
                     .addNics(Nic.newBuilder()
                             .setName(name)
-                            .setRdma(name.startsWith("mlx"))
+                            .setRdma(legend.containsKey(nic) || name.startsWith("mlx"))
                             .setNumaNode(numaNodeOfNic(builder, matrix, gpus, nic)));
         }
         return members;

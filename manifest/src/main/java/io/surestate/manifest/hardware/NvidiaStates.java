@@ -18,6 +18,7 @@ final class NvidiaStates {
                     "gpu_reset_status/drain_and_reset_recommended", "Yes", "the driver asks for a drain and a reset"),
             new NvidiaField("remapped_rows/remapped_row_failure", "Yes", "row remapping failed"),
             new NvidiaField("remapped_rows/remapped_row_pending", "Yes", "a row is to be remapped"),
+            new NvidiaField("remapped_banks/bank_remapper_pending", "Yes", "a bank is to be remapped"),
             new NvidiaField("retired_pages/pending_retirement", "Yes", "a page is to be retired"),
             new NvidiaField("retired_pages/pending_blacklist", "Yes", "a page is to be retired"),
             new NvidiaField(

@@ -67,6 +67,15 @@ class TextFilesTest {
     }
 
     @Test
+    void moreThan18LinksAreRubinsAndEachNicOfTheLegendHasRdma() {
+        NodeSpec spec = Read.spec(
+                HardwareFormat.NVIDIA_SMI_TOPO, NVIDIA.replace("NV18", "NV36").replace("mlx5_2", "rdma_vf_rail0"));
+
+        assertThat(Read.bandwidth(spec, 0, 1)).isEqualTo(36 * 400_000_000_000L);
+        assertThat(spec.getNicsList()).extracting(Nic::getRdma).containsExactly(true, false);
+    }
+
+    @Test
     void whoReachesWhomBySwitchesAloneHangsOnOne() {
         NodeSpec spec = Read.spec(HardwareFormat.NVIDIA_SMI_TOPO, NVIDIA);
 

@@ -95,6 +95,7 @@ class DeviceStatesTest {
             ecc_errors/unrepairable_memory                                   | Yes          | service  | ''
             ecc_errors/channel_repair_pending                                | Yes          | reset    | ''
             ecc_errors/tpc_repair_pending                                    | Yes          | reset    | ''
+            remapped_banks/bank_remapper_pending                             | Yes          | remapped | ''
             retired_pages/double_bit_retirement/retired_count                | 60           | service  | ''
             retired_pages/double_bit_retirement/retired_count                | 59           | ''       | ''
             fabric/health/incorrect_configuration                            | None         | ''       | ''
