@@ -12,7 +12,6 @@ import io.surestate.agent.device.DeviceSource;
 import io.surestate.agent.files.FileSystemStage;
 import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.host.Tools;
-import io.surestate.agent.imex.ImexStage;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.TaskArchive;
@@ -134,7 +133,7 @@ final class AgentAssembly {
         node.gpuMemoryStage().ifPresent(stages::add);
         hooks.prolog().ifPresent(stages::add);
         stages.add(hooks.attach());
-        stages.add(new ImexStage(settings.isolation().imex()));
+        stages.add(ImexAssembly.stage(agent, settings));
         stages.add(new NetworkStage(segments, threads.commands()));
         stages.add(new SecretsStage(new SecretStore(identity.nodeId()), threads.commands()));
         logins.ifPresent(stages::add);

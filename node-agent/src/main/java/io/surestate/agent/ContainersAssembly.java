@@ -110,8 +110,11 @@ final class ContainersAssembly {
     }
 
     private static ContainerDrivers drivers(AgentConfig config) {
-        return new ContainerDrivers(
-                new CdiSpecs(allowed(set(config.containers()).cdiDirectories()).roots()), Path.of("/"));
+        return new ContainerDrivers(cdiSpecs(config), Path.of("/"));
+    }
+
+    static CdiSpecs cdiSpecs(AgentConfig config) {
+        return new CdiSpecs(allowed(set(config.containers()).cdiDirectories()).roots());
     }
 
     static AllowedDirectories allowed(@Nullable List<String> directories) {

@@ -82,7 +82,7 @@ final class DriverAssembly {
                 new Tools(found.missing(), found.taskset() && set(drivers.pinCores()), found.privileged()),
                 accounts,
                 sandbox,
-                isolation(drivers, identity.nodeId(), node),
+                isolation(drivers, identity.nodeId(), node, agent.sysfs()),
                 containers,
                 Optional.of(set(drivers.mpsPipeDirectory()))
                         .filter(pipes -> !pipes.isEmpty())
@@ -113,7 +113,7 @@ final class DriverAssembly {
                 agent.tls().map(store -> new JobCredentials(identity.jobTokenKey(), store)));
     }
 
-    private static Isolation isolation(AgentConfig.Drivers drivers, String nodeId, Supplier<NodeSpec> node)
+    private static Isolation isolation(AgentConfig.Drivers drivers, String nodeId, Supplier<NodeSpec> node, Path sysfs)
             throws IOException {
         Optional<ControlGroups> groups = Optional.empty();
         if (set(drivers.controlGroups()) != AgentConfig.UseControlGroups.OFF) {
@@ -132,7 +132,7 @@ final class DriverAssembly {
                 node,
                 set(drivers.processesMax()),
                 RdmaAccess.of(set(drivers.rdma())),
-                new GpuMemoryNodes(AgentContext.PROC),
+                new GpuMemoryNodes(AgentContext.PROC, sysfs),
                 ImexDevices.OF_THIS_NODE);
     }
 

@@ -4,7 +4,9 @@ import static io.surestate.agent.AgentConfig.set;
 
 import io.surestate.agent.cgroup.ControlGroups;
 import io.surestate.agent.device.DeviceWatch;
+import io.surestate.agent.imex.ImexDaemon;
 import io.surestate.agent.imex.ImexDevices;
+import io.surestate.agent.imex.ImexStage;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Supernodes;
@@ -22,9 +24,7 @@ final class ImexAssembly {
 
     /** Must be called before the node registers. An operator who ignores the condition manages IMEX in another way. */
     static void start(AgentContext agent, DeviceWatch devices, DriverSettings settings) {
-        if (!settings.tools().privileged()
-                || set(set(agent.config().discovery()).ignoreConditions())
-                        .contains(DeviceCondition.IMEX.conditionName())) {
+        if (!settings.tools().privileged() || isIgnored(agent.config())) {
             return;
         }
         ImexDevices imex = settings.isolation().imex();
@@ -36,6 +36,34 @@ final class ImexAssembly {
                         "imex",
                         () -> createSharedChannel(imex, devices.snapshot().spec()),
                         AgentLimits.DEVICE_LOOK_MILLIS);
+    }
+
+    /** Returns the stage, which must be made only once, since this starts the poll that it relies on. */
+    static ImexStage stage(AgentContext agent, DriverSettings settings) {
+        ImexDevices imex = settings.isolation().imex();
+        ImexDaemon daemon = daemon(agent.config());
+        if (!isIgnored(agent.config())) {
+            Runnable poll = () -> {
+                if (imex.exist()) {
+                    daemon.refresh();
+                }
+            };
+            poll.run();
+            agent.threads().repeat("imex-daemon", poll, AgentLimits.DEVICE_LOOK_MILLIS);
+        }
+        return new ImexStage(
+                imex,
+                () -> daemon.awaitsComputeDomain()
+                        && !Supernodes.nvlinkDomain(settings.isolation().node().get())
+                                .isEmpty());
+    }
+
+    static ImexDaemon daemon(AgentConfig config) {
+        return new ImexDaemon(AgentContext.PROC, ContainersAssembly.cdiSpecs(config));
+    }
+
+    private static boolean isIgnored(AgentConfig config) {
+        return set(set(config.discovery()).ignoreConditions()).contains(DeviceCondition.IMEX.conditionName());
     }
 
     /** If that fails, the node keeps the condition that names the file. */

@@ -26,9 +26,10 @@ final class ReadinessAssembly {
                 .flatMap(name -> DeviceCondition.named(name).stream())
                 .collect(Collectors.toSet());
         Readiness nvidia = new NvidiaReadiness(
-                Path.of("/"),
-                bounds,
-                () -> drivers.map(ContainerDrivers::nvidiaProblem).orElse(""));
+                        Path.of("/"),
+                        bounds,
+                        () -> drivers.map(ContainerDrivers::nvidiaProblem).orElse(""))
+                .unless(DeviceCondition.IMEX, ImexAssembly.daemon(config)::refresh);
         Readiness ascend = (devices, finding) -> Map.of(
                 DeviceCondition.ASCEND_DRIVER,
                 () -> drivers.map(own -> own.ascendProblem(devices)).orElse(""));

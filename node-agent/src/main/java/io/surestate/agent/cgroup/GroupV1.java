@@ -39,7 +39,7 @@ final class GroupV1 implements ControlGroup {
 
     private void bind(CgroupLimits bounds) throws IOException {
         setCpuset("cpuset.cpus", bounds.cores());
-        setCpuset("cpuset.mems", bounds.numaNodes());
+        setCpuset("cpuset.mems", available(bounds.numaNodes()));
         if (bounds.cpuMilli() > 0) {
             CpuTime time = CpuTime.of(bounds.cpuMilli());
             Path directory = directories.get("cpu");
@@ -69,6 +69,18 @@ final class GroupV1 implements ControlGroup {
     }
 
     /** A cpuset runs nothing until its CPUs and memory nodes are set. */
+    /** Leaves out the NUMA nodes that the node's cgroup lacks, as cgroup v2 does by itself. The kernel would refuse the whole list. */
+    private Collection<Integer> available(Collection<Integer> numaNodes) throws IOException {
+        Path directory = directories.get("cpuset");
+        if (directory == null || numaNodes.isEmpty()) {
+            return numaNodes;
+        }
+        Collection<Integer> both =
+                CpuList.parse("cpuset.mems", GroupDirectory.get(directory.resolveSibling(""), "cpuset.mems"));
+        both.retainAll(numaNodes);
+        return both.isEmpty() ? numaNodes : both;
+    }
+
     private void setCpuset(String file, Collection<Integer> numbers) throws IOException {
         Path directory = directories.get("cpuset");
         if (directory != null) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.StreamSupport;
 
 /** Finds out whether a daemon runs. It reads all processes only when the one that it found last is gone. Not thread-safe. */
-final class DaemonProcess {
+public final class DaemonProcess {
     /** The kernel keeps no more of a program's name. */
     private static final int NAME_CHARS_MAX = 15;
 
@@ -18,12 +18,12 @@ final class DaemonProcess {
     private final String name;
     private Optional<Long> last = Optional.empty();
 
-    DaemonProcess(Path proc, String program) {
+    public DaemonProcess(Path proc, String program) {
         this.proc = proc;
         this.name = program.substring(0, Math.min(program.length(), NAME_CHARS_MAX));
     }
 
-    boolean runs() {
+    public boolean runs() {
         last = last.filter(this::isDaemon).or(this::find);
         return last.isPresent();
     }

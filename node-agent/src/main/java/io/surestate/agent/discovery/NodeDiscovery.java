@@ -57,7 +57,7 @@ public final class NodeDiscovery {
 
     /** As above, with the memory that is the machine's own. */
     public NodeSpec discover(Machine machine, MemoryLayout layout) {
-        MemoryLayout own = layout.without(new GpuMemoryNodes(proc).all());
+        MemoryLayout own = layout.without(new GpuMemoryNodes(proc, sysfs).all());
         NavigableSet<Integer> cores = offeredCores();
         long memory = offeredMemory(own.totalBytes());
         NodeSpec.Builder spec = NodeSpec.newBuilder()

@@ -48,8 +48,9 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
                 ? SysfsFiles.list(nodes).stream()
                         .filter(node -> SysfsFiles.text(node.resolve("cpulist")).isBlank())
                         .toList()
-                : new GpuMemoryNodes(proc)
-                        .of(device).map(node -> nodes.resolve("node" + node)).stream()
+                : new GpuMemoryNodes(proc, sysfs)
+                        .of(device).stream()
+                                .map(node -> nodes.resolve("node" + node))
                                 .toList();
         return own.stream()
                 .flatMap(node -> PAGE_CACHE

@@ -8,14 +8,18 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Network cards as the kernel shows them: those that are hardware, and of a machine that has none, such as a container, all but the
- * loopback. An RDMA adapter without a network interface is one by its own name. Stateless.
+ * loopback. An RDMA adapter without a network interface is one by its own name. What only manages a card is none. Stateless.
  */
 public final class SysfsNics {
     private static final long BITS_PER_MEGABIT = 1_000_000;
     private static final long MEGABITS_MAX = 10_000_000;
+
+    /** The kernel names so the end of a function at a card's embedded switch (Linux, Documentation/networking/representors.rst). */
+    private static final Pattern REPRESENTOR = Pattern.compile("(c[0-9]+)?pf[0-9]+((vf|sf)[0-9]+)?");
 
     private SysfsNics() {}
 
@@ -27,7 +31,10 @@ public final class SysfsNics {
         boolean hardware = devices.stream().anyMatch(nic -> Files.exists(nic.resolve("device")));
         for (Path nic : devices) {
             boolean real = Files.exists(nic.resolve("device"));
-            if (real || (!hardware && !name(nic).equals("lo"))) {
+            boolean representor = REPRESENTOR
+                    .matcher(SysfsFiles.text(nic.resolve("phys_port_name")))
+                    .matches();
+            if ((real && !representor) || (!hardware && !name(nic).equals("lo"))) {
                 SysfsFiles.real(nic.resolve("device")).ifPresent(interfaces::add);
                 all.add(nic(sysfs, nic));
             }
@@ -36,7 +43,7 @@ public final class SysfsNics {
             boolean shown = SysfsFiles.real(adapter.resolve("device"))
                     .filter(interfaces::contains)
                     .isPresent();
-            if (!shown) {
+            if (!shown && SysfsRdma.carriesRdma(sysfs, adapter)) {
                 all.add(common(adapter)
                         .addAllFiles(files(sysfs, adapter))
                         .setRdma(true)
@@ -49,7 +56,9 @@ public final class SysfsNics {
     }
 
     private static Nic nic(Path sysfs, Path nic) {
-        List<Path> adapters = SysfsFiles.list(nic.resolve("device/infiniband"));
+        List<Path> adapters = SysfsFiles.list(nic.resolve("device/infiniband")).stream()
+                .filter(adapter -> SysfsRdma.carriesRdma(sysfs, adapter))
+                .toList();
         long speed = Math.max(0, Math.min(MEGABITS_MAX, SysfsFiles.number(nic.resolve("speed"), 0))) * BITS_PER_MEGABIT;
         return common(nic)
                 .setRdma(!adapters.isEmpty())

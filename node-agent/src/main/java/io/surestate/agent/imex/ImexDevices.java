@@ -101,9 +101,14 @@ public record ImexDevices(Path root) {
         }
     }
 
+    /** Says whether the driver is loaded, and has channels. */
+    public boolean exist() {
+        return major().isPresent();
+    }
+
     /** Whether the driver has channels, and the file of channel 0 is missing. */
     public boolean lacksSharedChannel() {
-        return !Files.exists(file(0)) && major().isPresent();
+        return !Files.exists(file(0)) && exist();
     }
 
     private static int number(DesiredTask task) {

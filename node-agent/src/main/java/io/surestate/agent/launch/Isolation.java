@@ -7,7 +7,6 @@ import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.discovery.GpuMemoryNodes;
 import io.surestate.agent.environment.Confinement;
 import io.surestate.agent.environment.GrantedDevices;
-import io.surestate.agent.environment.PooledVariables;
 import io.surestate.agent.environment.RdmaAccess;
 import io.surestate.agent.environment.RdmaPolicy;
 import io.surestate.agent.imex.ImexDevices;
@@ -16,11 +15,9 @@ import io.surestate.api.ExpansionMemory;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
-import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PooledAmount;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +56,7 @@ public record Isolation(
                 node,
                 processesMax,
                 RdmaAccess.of(RdmaPolicy.AUTO),
-                new GpuMemoryNodes(Path.of("/proc")),
+                new GpuMemoryNodes(Path.of("/proc"), Path.of("/sys")),
                 ImexDevices.OF_THIS_NODE);
     }
 
@@ -136,7 +132,7 @@ public record Isolation(
         boolean burst = !wholeCores && task.getGroup().getResources().getCpuBurst();
         return new CgroupLimits(
                 cores,
-                task.getGroup().getResources().getNumaAligned() ? memoryNodes(task, cores) : new TreeSet<>(),
+                new MemoryNodes(node.get(), gpuMemory).of(task, cores),
                 wholeCores || burst ? 0 : cpuMilli,
                 claim.getMemoryBytes() == 0 ? 0 : claim.getMemoryBytes() + pooledMemoryBytes(task),
                 processesMax,
@@ -171,40 +167,5 @@ public record Isolation(
     /** The NUMA nodes without CPUs whose memory the task has asked for. */
     List<Integer> expansionNodes(DesiredTask task) {
         return ExpansionMemory.idsFor(task.getAllocation().getClaim(), node.get());
-    }
-
-    /** Of a task that is aligned; empty = all. */
-    private NavigableSet<Integer> memoryNodes(DesiredTask task, NavigableSet<Integer> cores) {
-        NavigableSet<Integer> nodes = numaNodes(cores);
-        List<Device> devices = ownAndPeers(task);
-        // Each MIG instance of a coherent GPU is a NUMA node of its own, which the driver does not name.
-        boolean unknown = devices.stream()
-                .anyMatch(device ->
-                        device.getParentPlusOne() > 0 && gpuMemory.of(device).isPresent());
-        if (nodes.isEmpty() || unknown) {
-            return new TreeSet<>();
-        }
-        nodes.addAll(expansionNodes(task));
-        PooledVariables.numaNode(task).ifPresent(nodes::add);
-        // The driver allocates GPU memory from the kernel, which refuses a NUMA node outside the caller's cpuset.
-        devices.forEach(device -> gpuMemory.of(device).ifPresent(nodes::add));
-        return nodes;
-    }
-
-    private List<Device> ownAndPeers(DesiredTask task) {
-        Set<Integer> ordinals = new TreeSet<>();
-        task.getAllocation().getClaim().getDevicesList().forEach(share -> ordinals.add(share.getOrdinal()));
-        task.getDevicePeersList().forEach(peer -> ordinals.addAll(peer.getOrdinalsList()));
-        return node.get().getDevicesList().stream()
-                .filter(device -> ordinals.contains(device.getOrdinal()))
-                .toList();
-    }
-
-    /** Those that its cores are in. */
-    private NavigableSet<Integer> numaNodes(NavigableSet<Integer> cores) {
-        return node.get().getNumaList().stream()
-                .filter(numa -> numa.getCoreIdsList().stream().anyMatch(cores::contains))
-                .map(NumaNode::getId)
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -13,6 +13,12 @@ final class CdiSelection {
     /** The GPU Operator's spec for its own pods. Its one device also has the files that configure MIG. */
     private static final String NVIDIA_MANAGEMENT = "management." + NVIDIA_GPU;
 
+    /** The specs of NVIDIA's DRA driver for compute domains have this vendor. They are for its IMEX daemons and for pods with a claim. */
+    static final String NVIDIA_COMPUTE_DOMAIN = "k8s.compute-domain.nvidia.com/";
+
+    /** The specs of its half for GPUs have this vendor. They have the settings of pods' claims, and hooks in the kubelet's directory. */
+    private static final String NVIDIA_CLAIMS = "k8s.gpu.nvidia.com/";
+
     /** Each has the one device {@code all}, which gives access to no GPU by itself. */
     private static final Pattern GPU_DIRECT = Pattern.compile("(.*\\.)?nvidia\\.com/(gds|gdrcopy)");
 
@@ -21,9 +27,15 @@ final class CdiSelection {
     /** The entries of the task's devices: by name, which vendors make the UUID, or by a device file. */
     static List<CdiSpecs.Entry> ofDevices(List<CdiSpecs.Entry> entries, GrantedDevices granted) {
         return entries.stream()
-                .filter(entry -> !entry.kind().equals(NVIDIA_MANAGEMENT))
+                .filter(entry -> isForTasks(entry.kind()))
                 .filter(entry -> isAmong(entry, granted))
                 .toList();
+    }
+
+    private static boolean isForTasks(String kind) {
+        return !kind.equals(NVIDIA_MANAGEMENT)
+                && !kind.startsWith(NVIDIA_CLAIMS)
+                && !kind.startsWith(NVIDIA_COMPUTE_DOMAIN);
     }
 
     /** Never an entry that includes another task's device. */

@@ -44,6 +44,16 @@ public record CdiSpecs(List<Path> directories) {
      */
     record Content(List<Entry> entries, List<String> ignored) {}
 
+    /** Says whether NVIDIA's DRA driver for compute domains has written a spec, as it does when it starts. */
+    public boolean hasComputeDomainDriver() {
+        try {
+            return read().entries().stream()
+                    .anyMatch(entry -> entry.kind().startsWith(CdiSelection.NVIDIA_COMPUTE_DOMAIN));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     Content read() throws IOException {
         Map<String, Entry> byName = new TreeMap<>();
         List<String> ignored = new ArrayList<>();

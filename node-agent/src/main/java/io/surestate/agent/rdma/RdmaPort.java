@@ -2,6 +2,7 @@ package io.surestate.agent.rdma;
 
 import io.surestate.agent.discovery.SysfsFiles;
 import io.surestate.agent.discovery.SysfsNics;
+import io.surestate.agent.discovery.SysfsRdma;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -15,7 +16,8 @@ import java.util.TreeMap;
  * @param state such as {@code ACTIVE}, {@code INIT} or {@code DOWN}
  * @param bitsPerSecond 0 = unknown
  * @param model equal for ports that should have the same rate
- * @param virtual whether its adapter is a virtual function, which may be given to a container at any time
+ * @param optional whether it may vanish from a healthy node: a virtual function may be given to a container, and an operator adds and
+ *     deletes the devices that manage planes
  * @param errors those of its error counters that the driver has, by name
  */
 public record RdmaPort(
@@ -24,7 +26,7 @@ public record RdmaPort(
         String state,
         long bitsPerSecond,
         String model,
-        boolean virtual,
+        boolean optional,
         Map<String, Long> errors) {
     private static final String LINK_DOWNED = "link_downed";
 
@@ -47,12 +49,14 @@ public record RdmaPort(
     /** All ports of a node, in the order of their names. May block, as drivers ask the firmware. */
     static List<RdmaPort> readAll(Path sysfs) {
         return SysfsFiles.list(sysfs.resolve("class/infiniband")).stream()
-                .flatMap(adapter ->
-                        SysfsFiles.list(adapter.resolve("ports")).stream().map(port -> read(adapter, port)))
+                .flatMap(adapter -> {
+                    boolean planes = SysfsRdma.managesPlanes(sysfs, adapter);
+                    return SysfsFiles.list(adapter.resolve("ports")).stream().map(port -> read(adapter, port, planes));
+                })
                 .toList();
     }
 
-    private static RdmaPort read(Path adapter, Path port) {
+    private static RdmaPort read(Path adapter, Path port, boolean plane) {
         Map<String, Long> errors = new TreeMap<>();
         for (String counter : COUNTERS) {
             long count = SysfsFiles.number(port.resolve(counter), -1);
@@ -69,8 +73,9 @@ public record RdmaPort(
                         "/",
                         SysfsFiles.text(adapter.resolve("device/device")),
                         SysfsFiles.text(adapter.resolve("board_id")),
-                        SysfsFiles.text(port.resolve("link_layer"))),
-                Files.exists(adapter.resolve("device/physfn")),
+                        SysfsFiles.text(port.resolve("link_layer")),
+                        plane ? "plane" : "port"),
+                plane || Files.exists(adapter.resolve("device/physfn")),
                 Collections.unmodifiableMap(errors));
     }
 

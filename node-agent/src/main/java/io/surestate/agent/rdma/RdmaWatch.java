@@ -85,7 +85,7 @@ public final class RdmaWatch {
     private Set<String> follow(Map<String, RdmaPort> present) {
         Collection<String> candidates = declared.isEmpty()
                 ? ports.stream()
-                        .filter(port -> !port.virtual())
+                        .filter(port -> !port.optional())
                         .map(RdmaPort::name)
                         .toList()
                 : declared;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -191,6 +192,21 @@ class ControlGroupsTest {
         assertThat(groups.present()).isEmpty();
         group.create(NOTHING);
         assertThat(group.remove()).isTrue();
+    }
+
+    @Test
+    void aNumaNodeThatTheNodesCgroupLacksIsLeftOut() throws IOException {
+        try (ControlGroups groups = KernelGroups.orSkip(UUID.randomUUID().toString())) {
+            assumeTrue(groups.version().equals("v1"), "cgroup v2 accepts every NUMA node that the firmware lists");
+            ControlGroup group = groups.of("a-1");
+            group.create(new CgroupLimits(new TreeSet<>(), new TreeSet<>(List.of(0, 63)), 0, 0, 0, List.of()));
+            assertThat(group.procsFiles().stream()
+                            .map(file -> file.resolveSibling("cpuset.mems"))
+                            .filter(Files::exists))
+                    .singleElement(InstanceOfAssertFactories.PATH)
+                    .hasContent("0");
+            assertThat(group.remove()).isTrue();
+        }
     }
 
     @Test

@@ -121,6 +121,16 @@ class NodeDiscoveryTest {
     }
 
     @Test
+    void norIsThatOfMigInstancesWhoseGpuNamesNoNumaNode() throws IOException {
+        NodeSpec beforeTheDriver = discover("", OptionalLong.empty());
+        memoryNode(2, 92);
+        memoryNode(3, 92);
+        Files.createDirectories(root.resolve("proc/driver/nvidia/gpus/0009:01:00.0/numa_status"));
+
+        assertThat(discover("", OptionalLong.empty())).isEqualTo(beforeTheDriver);
+    }
+
+    @Test
     void pooledMemoryIsNotTheMachinesOwn() throws IOException {
         Path sysfs = root.resolve("sys");
         NodeDiscovery discovery = new NodeDiscovery(sysfs, root.resolve("proc"), offer("", OptionalLong.empty()));

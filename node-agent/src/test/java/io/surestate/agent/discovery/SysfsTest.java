@@ -54,6 +54,18 @@ class SysfsTest {
     }
 
     @Test
+    void aDeviceThatManagesPlanesIsNoCard() throws IOException {
+        write("devices/pci/0000:03:00.0/numa_node", "0");
+        for (String adapter : List.of("mlx5_0", "smi0")) {
+            link("class/infiniband/" + adapter + "/device", "devices/pci/0000:03:00.0");
+        }
+        link("class/infiniband_verbs/uverbs0/device", "devices/pci/0000:03:00.0");
+        write("class/infiniband_verbs/uverbs0/ibdev", "mlx5_0");
+
+        assertThat(SysfsNics.read(root)).extracting(Nic::getName).containsExactly("mlx5_0");
+    }
+
+    @Test
     void knowsWhatIsOpenedToUseAnAccelerator() throws IOException {
         write("proc/driver/nvidia/gpus/0000:18:00.0/information", "Model: \t NVIDIA H100\nDevice Minor: \t 5\n");
         link("class/drm/renderD129/device", "devices/pci/0000:22:00.0");

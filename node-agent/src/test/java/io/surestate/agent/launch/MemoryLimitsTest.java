@@ -15,7 +15,11 @@ import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,35 +63,93 @@ class MemoryLimitsTest {
         assertThat(limits(task).memoryBytes()).as("unlimited").isZero();
     }
 
-    @Test
-    void anAlignedTaskCanUseTheMemoryOfItsGpusAndItsPeers(@TempDir Path proc) throws IOException {
-        NodeSpec.Builder node = NodeSpec.newBuilder();
-        node.addNumaBuilder().setId(0).addCoreIds(0);
-        for (int gpu = 0; gpu < 3; gpu++) {
-            String address = "000" + gpu + ":01:00.0";
-            node.addDevicesBuilder().setOrdinal(gpu).setPciAddress(address);
-            Path directory = Files.createDirectories(proc.resolve("driver/nvidia/gpus/" + address));
-            Files.writeString(directory.resolve("numa_status"), "Node: " + (2 + 8 * gpu) + "\nStatus: online\n");
+    /** Has two sockets, expansion memory in the NUMA node 34, and three GPUs whose memory is in the NUMA nodes 2, 10 and 18. */
+    @Nested
+    class WithCoherentGpus {
+        private final NodeSpec.Builder node = NodeSpec.newBuilder();
+        private final DesiredTask.Builder task = Tasks.shell(1, "true").toBuilder();
+
+        @TempDir
+        Path root;
+
+        @BeforeEach
+        void describe() throws IOException {
+            node.addNumaBuilder().setId(0).addCoreIds(0);
+            node.addNumaBuilder().setId(34).setMemoryBytes(1_000);
+            for (int id : List.of(0, 1, 2, 3, 10, 18)) {
+                Path directory = Files.createDirectories(root.resolve("devices/system/node/node" + id));
+                Files.writeString(directory.resolve("cpulist"), id < 2 ? id + "\n" : "\n");
+            }
+            for (int gpu = 0; gpu < 3; gpu++) {
+                node.addDevicesBuilder().setOrdinal(gpu).setPciAddress("000" + gpu + ":01:00.0");
+                Files.createDirectories(status(gpu).getParent());
+                Files.writeString(status(gpu), "Node: " + (2 + 8 * gpu) + "\nStatus: online\n");
+            }
+            task.getAllocationBuilder().getClaimBuilder().addCoresBuilder().setMilli(1_000);
         }
-        Isolation isolation = new Isolation(
-                Optional.empty(),
-                node::build,
-                0,
-                RdmaAccess.of(RdmaPolicy.AUTO),
-                new GpuMemoryNodes(proc),
-                ImexDevices.OF_THIS_NODE);
-        DesiredTask.Builder task = Tasks.shell(1, "true").toBuilder();
-        task.getGroupBuilder().getResourcesBuilder().setNumaAligned(true);
-        task.getAllocationBuilder().getClaimBuilder().addCoresBuilder().setMilli(1_000);
-        task.getAllocationBuilder().getClaimBuilder().addDevicesBuilder().setOrdinal(1);
-        assertThat(isolation.bounds(task.build()).numaNodes()).containsExactly(0, 10);
 
-        task.addDevicePeersBuilder().addOrdinals(2);
-        assertThat(isolation.bounds(task.build()).numaNodes()).containsExactly(0, 10, 18);
+        private Path status(int gpu) {
+            return root.resolve("driver/nvidia/gpus/000" + gpu + ":01:00.0/numa_status");
+        }
 
-        node.getDevicesBuilder(1).setParentPlusOne(1);
-        assertThat(isolation.bounds(task.build()).numaNodes())
-                .as("a MIG instance: all")
-                .isEmpty();
+        private void hold(int ordinal) {
+            task.getAllocationBuilder()
+                    .getClaimBuilder()
+                    .clearDevices()
+                    .addDevicesBuilder()
+                    .setOrdinal(ordinal);
+        }
+
+        private Set<Integer> numaNodes(boolean aligned) {
+            task.getGroupBuilder().getResourcesBuilder().setNumaAligned(aligned);
+            return new Isolation(
+                            Optional.empty(),
+                            node::build,
+                            0,
+                            RdmaAccess.of(RdmaPolicy.AUTO),
+                            new GpuMemoryNodes(root, root),
+                            ImexDevices.OF_THIS_NODE)
+                    .bounds(task.build())
+                    .numaNodes();
+        }
+
+        @Test
+        void aTaskCanUseOnlyTheMemoryOfItsGpusAndItsPeers() {
+            assertThat(numaNodes(false)).containsExactly(0, 1, 34);
+
+            hold(1);
+            assertThat(numaNodes(false)).containsExactly(0, 1, 10, 34);
+            assertThat(numaNodes(true)).containsExactly(0, 10);
+
+            task.addDevicePeersBuilder().addOrdinals(2);
+            assertThat(numaNodes(false)).containsExactly(0, 1, 10, 18, 34);
+            assertThat(numaNodes(true)).containsExactly(0, 10, 18);
+        }
+
+        @Test
+        void aMigInstanceCanUseTheNumaNodesThatNoWholeGpuNames() throws IOException {
+            Files.delete(status(0));
+            Files.createDirectory(status(0));
+            node.addDevicesBuilder().setOrdinal(3).setPciAddress("0000:01:00.0").setParentPlusOne(1);
+
+            hold(3);
+            assertThat(numaNodes(true)).containsExactly(0, 2, 3);
+            assertThat(numaNodes(false)).containsExactly(0, 1, 2, 3, 34);
+            hold(1);
+            assertThat(numaNodes(false)).containsExactly(0, 1, 10, 34);
+        }
+
+        @Test
+        void nothingIsBoundIfTheGpuIsUnknownOrTheDriverManagesItsMemory() throws IOException {
+            hold(1);
+            node.getDevicesBuilder(1).clearPciAddress();
+            assertThat(numaNodes(false)).isEmpty();
+
+            hold(0);
+            for (int gpu = 0; gpu < 3; gpu++) {
+                Files.delete(status(gpu));
+            }
+            assertThat(numaNodes(false)).isEmpty();
+        }
     }
 }

@@ -2,6 +2,8 @@ package io.surestate.agent.oci;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.agent.environment.GrantedDevices;
+import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +60,26 @@ class ContainerDriversTest {
 
         Files.delete(library);
         assertThat(drivers().nvidiaProblem()).contains("which is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "k8s.device-plugin.nvidia.com/gpu, 1, false",
+        "k8s.compute-domain.nvidia.com/device, 0, true",
+        "k8s.compute-domain.nvidia.com/claim, 0, true",
+        "k8s.gpu.nvidia.com/claim, 0, false"
+    })
+    void theSpecsOfTheDraDriverAreNotForTasks(String kind, int selected, boolean computeDomains) throws IOException {
+        spec("some.yaml", kind, root);
+        NodeSpec.Builder node = NodeSpec.newBuilder();
+        node.addDevicesBuilder().setVendor("NVIDIA").addFiles("/dev/nvidia0");
+        Claim.Builder claim = Claim.newBuilder();
+        claim.addDevicesBuilder().setOrdinal(0);
+        CdiSpecs specs = drivers().cdi();
+
+        assertThat(CdiSelection.ofDevices(specs.read().entries(), GrantedDevices.of(claim.build(), node.build())))
+                .hasSize(selected);
+        assertThat(specs.hasComputeDomainDriver()).isEqualTo(computeDomains);
     }
 
     @Test

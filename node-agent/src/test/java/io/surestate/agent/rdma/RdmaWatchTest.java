@@ -61,6 +61,32 @@ class RdmaWatchTest {
     }
 
     @Test
+    void thePlanesOfAPortNeitherHideItsLowRateNorAreMissed() throws IOException {
+        Path function = Files.createDirectory(root.resolve("pci"));
+        Path verbs = Files.createDirectories(root.resolve("class/infiniband_verbs/uverbs0"));
+        Path smi = Files.createDirectories(root.resolve("class/infiniband/smi0"));
+        Files.writeString(verbs.resolve("ibdev"), "mlx5_0\n");
+        for (Path holder : List.of(verbs, smi, adapter(0))) {
+            Files.createSymbolicLink(holder.resolve("device"), function);
+        }
+        for (int plane = 1; plane <= 4; plane++) {
+            Path port = Files.createDirectories(smi.resolve("ports/" + plane));
+            Files.writeString(port.resolve("state"), ACTIVE);
+            Files.writeString(port.resolve("rate"), "100 Gb/sec (1X NDR)");
+        }
+        set(1, "rate", "200 Gb/sec (2X NDR)");
+        assertThat(poll(3).rate()).contains("mlx5_1:1 runs at 200 Gb/s and its peers at 400 Gb/s");
+
+        set(1, "rate", "400 Gb/sec (4X NDR)");
+        Files.move(smi, root.resolve("deleted"));
+        assertThat(poll(3)).isEqualTo(NONE);
+
+        Files.move(root.resolve("deleted"), smi);
+        restart("mlx5_0:1", "mlx5_1:1", "smi0:1");
+        assertThat(poll(3)).isEqualTo(NONE);
+    }
+
+    @Test
     void aPortThatWasActiveIsDownAtTheSecondPollAndAfterARestart() throws IOException {
         set(1, "state", DOWN);
         assertThat(poll(1)).isEqualTo(NONE);

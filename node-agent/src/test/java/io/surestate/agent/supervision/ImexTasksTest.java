@@ -109,9 +109,9 @@ class ImexTasksTest {
                     () -> node,
                     60,
                     RdmaAccess.of(RdmaPolicy.AUTO),
-                    new GpuMemoryNodes(root),
+                    new GpuMemoryNodes(root, root),
                     imex);
-            TaskStage stage = new ImexStage(imex);
+            TaskStage stage = new ImexStage(imex, () -> false);
             try (ProcessDriver driver = new ProcessDriver(
                     RealProcesses.settings(
                             data, nodeId, "one", Accounts.own(), sandbox(), isolation, containers, Optional.empty()),
