@@ -24,11 +24,10 @@ final class DeviceChecks {
     }
 
     private static Comparison devices(TestedNode node, ProbeOutput output) {
-        List<String> remedies = new ArrayList<>();
+        List<String> remedies = new ArrayList<>(node.faults());
         List<Device> withheld = node.offered().stream()
                 .filter(device -> !node.withheld(device).isEmpty())
                 .toList();
-        withheld.forEach(device -> remedies.addAll(node.withheld(device)));
         long usable = node.free().stream()
                 .filter(device -> unopened(device, output).isEmpty())
                 .limit(node.requested())
@@ -42,8 +41,7 @@ final class DeviceChecks {
         }
         node.node().getStatus().getConditionsList().stream()
                 .filter(condition -> condition.getName().startsWith("discovery/"))
-                .forEach(condition -> remedies.add("The node has the condition " + condition.getName() + ": "
-                        + condition.getReason() + ". Run that tool on the node."));
+                .forEach(condition -> remedies.add(TestedNode.describe(condition) + " Run that tool on the node."));
         return new Comparison(
                 "devices",
                 describe(node.offered()),

@@ -1,5 +1,6 @@
 package io.surestate.cli.nodetest;
 
+import io.surestate.api.v1.Device;
 import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
 import java.util.ArrayList;
@@ -34,7 +35,22 @@ final class MemoryChecks {
                             : new Comparison("memory limit", "no free memory", "not tested", List.of()));
         }
         all.add(numa(node, output));
+        pageCache(output).ifPresent(all::add);
         return all;
+    }
+
+    /** The status of a GPU with MIG instances is empty, and that of a GPU without a NUMA node names the node -1. */
+    private static Optional<Comparison> pageCache(ProbeOutput output) {
+        return output.all("gpu-numa", 2).stream()
+                .map(values -> values.get(1))
+                .filter(status -> status.isEmpty() || GPU_NODE.matcher(status).matches())
+                .findFirst()
+                .map(any -> Comparison.warning(
+                        "gpu memory",
+                        "NUMA nodes",
+                        "what the page cache leaves",
+                        "Page cache of the host and of earlier tasks can fill the GPUs' memory. Load the nvidia module with"
+                                + " NVreg_CoherentGPUMemoryMode=driver."));
     }
 
     private static Comparison locked(TestedNode node, ProbeOutput output) {
@@ -78,8 +94,13 @@ final class MemoryChecks {
         node.node().getSpec().getNumaList().stream()
                 .filter(numa -> numa.getMemoryBytes() > 0)
                 .forEach(numa -> offered.add(numa.getId()));
-        output.all("gpu-numa", 1).stream()
-                .map(values -> GPU_NODE.matcher(values.get(0)))
+        // A task gets only the memory of its own GPUs. Which ones those are is unknown if other tenants hold some.
+        List<String> held = node.requested() < node.free().size()
+                ? List.of()
+                : node.free().stream().map(Device::getPciAddress).toList();
+        output.all("gpu-numa", 2).stream()
+                .filter(values -> held.contains(values.get(0)))
+                .map(values -> GPU_NODE.matcher(values.get(1)))
                 .filter(Matcher::matches)
                 .forEach(gpu -> offered.add(Integer.valueOf(gpu.group(1))));
         // A kernel without cpusets prints no list, and restricts nothing.

@@ -21,13 +21,17 @@ record NodeResult(String node, String job, List<Comparison> comparisons, Baselin
         all.addAll(RdmaChecks.of(node, output, job.getSpec().getNetwork().getIsolate()));
         all.addAll(MemoryChecks.of(
                 node, output, job.getSpec().getGroups(0).getResources().getMemoryBytes()));
+        all.addAll(LinkChecks.of(node, output));
         all.addAll(HostChecks.of(output));
         return new NodeResult(node.name(), job.getName(), all, Baseline.NOTHING);
     }
 
     static NodeResult notRun(TestedNode node, String job, String remedy) {
-        return new NodeResult(
-                node.name(), job, List.of(new Comparison("job", "", "nothing", List.of(remedy))), Baseline.NOTHING);
+        List<Comparison> all = new ArrayList<>(List.of(new Comparison("job", "", "nothing", List.of(remedy))));
+        if (!node.faults().isEmpty()) {
+            all.add(new Comparison("devices", DeviceChecks.describe(node.offered()), "not tested", node.faults()));
+        }
+        return new NodeResult(node.name(), job, all, Baseline.NOTHING);
     }
 
     NodeResult with(DeviceInventory.Finding inventory) {

@@ -203,7 +203,8 @@ public final class NodeTestCommand extends ClusterCommand {
         Privileges privileges = selection.privileges(session);
         Map<String, Object> peerKeys = new LinkedHashMap<>();
         nodes.stream()
-                .filter(node -> withoutRun(node, inventory, privileges).isEmpty())
+                .filter(node ->
+                        PairOutcome.withoutRun(node, inventory, privileges).isEmpty())
                 .forEach(node -> peerKeys.put(node.name(), node.peerKey()));
         PairSearch search = new PairSearch(List.copyOf(peerKeys.keySet()), peerKeys::get, least);
         Set<String> cordoned = nodes.stream()
@@ -212,7 +213,8 @@ public final class NodeTestCommand extends ClusterCommand {
                 .collect(Collectors.toSet());
         new PairRuns(context, session, privileges, options, lists, limit).run(search, cordoned);
         List<PairOutcome> found = nodes.stream()
-                .map(node -> withoutRun(node, inventory, privileges).orElseGet(() -> PairOutcome.of(node, search)))
+                .map(node -> PairOutcome.withoutRun(node, inventory, privileges)
+                        .orElseGet(() -> PairOutcome.of(node, search)))
                 .toList();
         List<PairOutcome> outcomes = cordon ? new FaultyNodeCordon(context, session).apply(found) : found;
         List<Resource> shown = outcomes.stream()
@@ -224,14 +226,6 @@ public final class NodeTestCommand extends ClusterCommand {
         return outcomes.stream().allMatch(outcome -> outcome.result() == PairSearch.Result.PASSED)
                 ? ExitCode.DONE
                 : ExitCode.REFUSED;
-    }
-
-    private static Optional<PairOutcome> withoutRun(TestedNode node, DeviceInventory inventory, Privileges privileges) {
-        return node.unavailable(privileges)
-                .map(why -> PairOutcome.notRun(node.name(), PairSearch.Result.NOT_TESTED, why))
-                .or(() -> inventory.check(node.node()).failures().stream()
-                        .findFirst()
-                        .map(why -> PairOutcome.notRun(node.name(), PairSearch.Result.FAILED, why)));
     }
 
     private Duration limit() {
@@ -283,9 +277,16 @@ public final class NodeTestCommand extends ClusterCommand {
         Set<String> names = names(hostLists);
         List<Node> cluster =
                 NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
-        List<String> inDomains =
-                domains.among(cluster).stream().map(Node::getName).toList();
+        List<Node> members = domains.among(cluster);
+        List<String> inDomains = members.stream().map(Node::getName).toList();
         names.addAll(inDomains);
+        for (Node node : UnregisteredNodes.beside(members, cluster)) {
+            if (names.add(node.getName())) {
+                context.err()
+                        .println("ssctl: " + node.getName()
+                                + " is included, since a fault keeps it from naming its NVLink domain");
+            }
+        }
         requireFew(names);
         return new Selection(
                 new DeviceInventory(expected, cluster, names), Set.copyOf(includeCordoned ? names : inDomains));

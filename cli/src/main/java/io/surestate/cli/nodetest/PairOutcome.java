@@ -6,12 +6,23 @@ import io.surestate.cli.nodetest.PairSearch.Run;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What the runs in pairs showed about one node. */
 record PairOutcome(String node, Result result, String reason, List<Run> runs, Baseline baseline, boolean cordoned) {
-    static PairOutcome notRun(String node, Result result, String reason) {
+    private static PairOutcome notRun(String node, Result result, String reason) {
         return new PairOutcome(node, result, reason, List.of(), Baseline.NOTHING, false);
+    }
+
+    /** Returns the outcome of a node that cannot run the command. A fault of its devices is a finding even if the node is closed. */
+    static Optional<PairOutcome> withoutRun(TestedNode node, DeviceInventory inventory, Privileges privileges) {
+        Optional<PairOutcome> faulty =
+                node.faults().stream().findFirst().map(why -> notRun(node.name(), Result.FAILED, why));
+        return faulty.or(() -> node.unavailable(privileges).map(why -> notRun(node.name(), Result.NOT_TESTED, why)))
+                .or(() -> inventory.check(node.node()).failures().stream()
+                        .findFirst()
+                        .map(why -> notRun(node.name(), Result.FAILED, why)));
     }
 
     static PairOutcome of(TestedNode node, PairSearch search) {
@@ -64,7 +75,7 @@ record PairOutcome(String node, Result result, String reason, List<Run> runs, Ba
     /** Returns the reason for a cordon. */
     String finding() {
         return runs.isEmpty()
-                ? "unexpected devices"
+                ? "unexpected or unusable devices"
                 : result.label() + " in job " + runs.get(runs.size() - 1).job();
     }
 

@@ -3,7 +3,11 @@ package io.surestate.cli.nodetest;
 import io.surestate.api.v1.Nic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Compares a node's RDMA ports with those that its probe could use. Pure. */
 final class RdmaChecks {
@@ -33,7 +37,7 @@ final class RdmaChecks {
             return List.of(new Comparison("rdma ports", "none", "none", List.of()));
         }
         boolean found = output.hasLibrary(LIBRARY);
-        return List.of(
+        List<Comparison> all = new ArrayList<>(List.of(
                 ports(node, output, isolated),
                 Comparison.of(
                         "rdma library",
@@ -41,7 +45,55 @@ final class RdmaChecks {
                         found ? LIBRARY : "none",
                         found,
                         "Without it, NCCL and MPI use TCP. Install rdma-core (Debian: ibverbs-providers) "
-                                + (node.image() ? "in the image." : "on the node.")));
+                                + (node.image() ? "in the image." : "on the node."))));
+        switchdev(output).ifPresent(all::add);
+        return all;
+    }
+
+    /** A card in switchdev mode serves tasks only through its virtual functions, and disabled ones fail no other check. */
+    private static Optional<Comparison> switchdev(ProbeOutput output) {
+        List<String> cards = activeAdapters(output, "raw-port");
+        long usable = activeAdapters(output, "port").stream()
+                .filter(name -> output.all("adapter", 3).stream()
+                        .anyMatch(adapter ->
+                                adapter.get(0).equals(name) && adapter.get(2).equals("virtual")))
+                .count();
+        return usable >= cards.size()
+                ? Optional.empty()
+                : Optional.of(Comparison.warning(
+                        "rdma functions",
+                        Integer.toString(cards.size()),
+                        Long.toString(usable),
+                        "Tasks can use an adapter in switchdev mode only through a virtual function that is up. Bring one up"
+                                + " on the host for each of " + String.join(", ", cards) + "."));
+    }
+
+    private static List<String> activeAdapters(ProbeOutput output, String kind) {
+        return listed(output, kind)
+                .filter(Port::isActive)
+                .map(Port::adapter)
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<Port> listed(ProbeOutput output, String kind) {
+        return output.all(kind, 4).stream()
+                .map(values -> new Port(values.get(0), values.get(1), values.get(2), values.get(3)));
+    }
+
+    /** Returns the devices, such as {@code smi0}, that have no verbs and manage the planes of another on the same PCI function. */
+    private static Set<String> planeManagers(ProbeOutput output) {
+        Map<Boolean, List<List<String>>> byVerbs = output.all("adapter", 3).stream()
+                .filter(adapter -> !adapter.get(1).isEmpty())
+                .collect(Collectors.partitioningBy(
+                        adapter -> output.access("verbs", adapter.get(0)).isPresent()));
+        List<String> functions = byVerbs.getOrDefault(true, List.of()).stream()
+                .map(adapter -> adapter.get(1))
+                .toList();
+        return byVerbs.getOrDefault(false, List.of()).stream()
+                .filter(adapter -> functions.contains(adapter.get(1)))
+                .map(adapter -> adapter.get(0))
+                .collect(Collectors.toSet());
     }
 
     static boolean hasRdma(TestedNode node, ProbeOutput output) {
@@ -50,8 +102,9 @@ final class RdmaChecks {
     }
 
     private static Comparison ports(TestedNode node, ProbeOutput output, boolean isolated) {
-        List<Port> all = output.all("port", 4).stream()
-                .map(values -> new Port(values.get(0), values.get(1), values.get(2), values.get(3)))
+        Set<String> planes = planeManagers(output);
+        List<Port> all = listed(output, "port")
+                .filter(port -> !planes.contains(port.adapter()))
                 .toList();
         List<Port> enabled = all.stream().filter(port -> !port.isDisabled()).toList();
         List<String> remedies = new ArrayList<>();

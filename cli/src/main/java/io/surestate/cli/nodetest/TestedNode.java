@@ -11,6 +11,7 @@ import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.Quarantine;
 import io.surestate.client.FreeResources;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.List;
@@ -38,7 +39,7 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
         FreeResources left = FreeResources.of(node, allocations);
         List<Device> free = node.getSpec().getDevicesList().stream()
                 .filter(device -> left.deviceMilli(device.getOrdinal()) == WHOLE_MILLI)
-                .filter(device -> conditions(node, device, image).isEmpty())
+                .filter(device -> withheld(node, device, image).isEmpty())
                 .toList();
         long memory = Math.min(MEMORY_MAX, Math.max(0, usage.getMemoryBytesFree()) / MEMORY_STEP * MEMORY_STEP);
         return new TestedNode(node, free, Math.min(free.size(), usage.getDevicesFree()), memory, image);
@@ -77,15 +78,36 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
 
     /** Why the scheduler gives this device to no such task; empty = it does, if it is free. */
     List<String> withheld(Device device) {
+        return withheld(node, device, image);
+    }
+
+    /** Returns each condition and quarantine that keeps tasks from a device, even from one that the node has stopped listing. */
+    List<String> faults() {
         return Stream.concat(
-                        conditions(node, device, image).stream()
-                                .map(condition -> "The node has the condition " + condition.getName() + ": "
-                                        + condition.getReason() + "."),
-                        node.getStatus().getQuarantinedList().stream()
-                                .filter(quarantine -> quarantine.getOrdinal() == device.getOrdinal())
-                                .map(quarantine -> "Device " + device.getOrdinal() + " is quarantined: "
-                                        + quarantine.getReason() + ". Reset or replace it."))
+                        offered().stream().flatMap(device -> withheld(device).stream()),
+                        node.getStatus().getQuarantinedList().stream().map(TestedNode::describe))
+                .distinct()
                 .toList();
+    }
+
+    /** The quarantine of a GPU holds for its partitions too. */
+    private static List<String> withheld(Node node, Device device, boolean image) {
+        return Stream.concat(
+                        conditions(node, device, image).stream().map(TestedNode::describe),
+                        node.getStatus().getQuarantinedList().stream()
+                                .filter(quarantine -> quarantine.getOrdinal() == device.getOrdinal()
+                                        || quarantine.getOrdinal() == device.getParentPlusOne() - 1)
+                                .map(TestedNode::describe))
+                .toList();
+    }
+
+    static String describe(NodeCondition condition) {
+        return "The node has the condition " + condition.getName() + ": " + condition.getReason() + ".";
+    }
+
+    private static String describe(Quarantine quarantine) {
+        return "Device " + quarantine.getOrdinal() + " is quarantined: " + quarantine.getReason()
+                + ". Reset or replace it.";
     }
 
     /** Why no test can start there; empty = one can, or the node's pool starts it for one. */

@@ -72,11 +72,20 @@ for verbs in /sys/class/infiniband_verbs/uverbs*; do
   fi
   fact verbs "$adapter" "$result"
 done
-for port in /sys/class/infiniband/*/ports/*; do
-  [ -e "$port" ] || continue
-  adapter=${port%/ports/*}
-  fact port "${adapter##*/}" "${port##*/}" "$(first_line "$port/state")" "$(first_line "$port/phys_state")"
+for adapter in /sys/class/infiniband/*; do
+  [ -e "$adapter" ] || continue
+  kind=physical
+  [ ! -e "$adapter/device/physfn" ] || kind=virtual
+  fact adapter "${adapter##*/}" "$(cd -P "$adapter/device" 2>/dev/null && pwd)" $kind
+  for port in "$adapter"/ports/*; do
+    [ -e "$port" ] || continue
+    # An Ethernet port without capabilities takes only raw packets, as those of a card in switchdev mode do.
+    kind=port
+    [ "$(first_line "$port/link_layer" && first_line "$port/cap_mask")" != Ethernet0x00000000 ] || kind=raw-port
+    fact $kind "${adapter##*/}" "${port##*/}" "$(first_line "$port/state")" "$(first_line "$port/phys_state")"
+  done
 done
+fact mnnvl "${NCCL_MNNVL_ENABLE-}"
 
 # shellcheck disable=SC3045
 fact locked "$(ulimit -l)"
@@ -91,6 +100,8 @@ while read -r key value; do
   [ "$key" != Mems_allowed_list: ] || fact mems "$value"
 done </proc/self/status
 for status in /proc/driver/nvidia/gpus/*/numa_status; do
-  [ ! -r "$status" ] || fact gpu-numa "$(first_line "$status")"
+  gpu=${status%/*}
+  # Reading fails while the GPU has MIG instances.
+  [ ! -e "$status" ] || fact gpu-numa "${gpu##*/}" "$(first_line "$status" 2>/dev/null)"
 done
 fact end

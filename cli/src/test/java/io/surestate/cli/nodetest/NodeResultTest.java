@@ -35,8 +35,8 @@ class NodeResultTest {
             shm|rw,nosuid,nodev
             limit|2147483648
             mems|0-2
-            gpu-numa|Node: 2
-            gpu-numa|Node: -1
+            gpu-numa|0000:01:00.0|Node: 2
+            gpu-numa|0001:01:00.0|Node: -1
             end
             """;
 
@@ -54,6 +54,7 @@ class NodeResultTest {
                     .setKind(DeviceKind.DEVICE_KIND_GPU)
                     .setVendor("NVIDIA")
                     .setModel("H100")
+                    .setPciAddress("000" + i + ":01:00.0")
                     .addAllFiles(List.of("/dev/nvidia" + i, "/dev/nvidia-uvm", "/dev/nvidia-uvm-tools"));
         }
     }
@@ -88,7 +89,9 @@ class NodeResultTest {
                 gpu-1|shared memory|at least 8Gi|half of the RAM|ok
                 gpu-1|memory limit|2Gi|2Gi|ok
                 gpu-1|numa nodes|0,1,2|0,1,2|ok
+                gpu-1|gpu memory|NUMA nodes|what the page cache leaves|warning
 
+                gpu-1, gpu memory: Page cache of the host and of earlier tasks can fill the GPUs' memory. Load the nvidia module with NVreg_CoherentGPUMemoryMode=driver.
                 gpu-1: There was nothing to compare the number of devices with. Give --expect-devices.
 
                 1 of 1 node passed
@@ -123,7 +126,8 @@ class NodeResultTest {
     @Test
     void devicesOfOtherTenantsAreLeftOut() {
         usage.setDevicesFree(1);
-        NodeResult result = result(HEALTHY.replace("nvidia0|OK", "nvidia0|MISSING"));
+        NodeResult result =
+                result(HEALTHY.replace("nvidia0|OK", "nvidia0|MISSING").replace("mems|0-2", "mems|0-1"));
 
         assertThat(job().getSpec().getGroups(0).getResources().getDevices(0).getCount())
                 .isOne();
@@ -144,6 +148,71 @@ class NodeResultTest {
         assertThat(job().getSpec().getGroups(0).getResources().getDevicesList()).isEmpty();
         assertThat(failed(result(HEALTHY)).get(0).remedies())
                 .containsExactly("The node has the condition cdi: run  [2Jnvidia-ctk.");
+    }
+
+    @Test
+    void theQuarantineOfAGpuFailsTheNodeAlsoIfItHasPartitionsOrIsGone() {
+        node.getSpecBuilder()
+                .addDevices(
+                        node.getSpec().getDevices(0).toBuilder().setOrdinal(2).setParentPlusOne(1));
+        usage.setDevicesFree(1);
+        for (int ordinal : List.of(0, 7)) {
+            node.getStatusBuilder()
+                    .clearQuarantined()
+                    .addQuarantinedBuilder()
+                    .setOrdinal(ordinal)
+                    .setReason("is lost");
+
+            assertThat(failed(result(HEALTHY)))
+                    .flatExtracting(Comparison::remedies)
+                    .containsExactly("Device " + ordinal + " is quarantined: is lost. Reset or replace it.");
+        }
+    }
+
+    @Test
+    void aBrokenFabricIsNamedAlsoWhereNoJobRuns() {
+        node.getStatusBuilder().setState(NodeState.NODE_STATE_READY).getCordonBuilder();
+        node.getStatusBuilder().addConditionsBuilder().setName("nvlink-fabric").setReason("no partition");
+        String fault = "The node has the condition nvlink-fabric: no partition.";
+
+        assertThat(NodeResult.text(List.of(NodeResult.notRun(tested(), "", "The node is cordoned."))))
+                .contains("gpu-1, devices: " + fault);
+        assertThat(PairOutcome.withoutRun(
+                                tested(),
+                                new DeviceInventory(List.of(), List.of(), Set.of()),
+                                new Privileges(13, true, Set.of()))
+                        .orElseThrow())
+                .extracting(PairOutcome::result, PairOutcome::reason)
+                .containsExactly(PairSearch.Result.FAILED, fault);
+    }
+
+    @Test
+    void aDegradedNodePassesWithAWarning() {
+        node.getStatusBuilder()
+                .addConditionsBuilder()
+                .setName("degraded/nvidia-smi")
+                .setReason("too hot");
+
+        assertThat(NodeResult.text(List.of(result(HEALTHY))))
+                .containsPattern("degraded/nvidia-smi .* warning")
+                .contains("too hot", "1 of 1 node passed");
+    }
+
+    @Test
+    void onlyADeviceBesideOneWithVerbsManagesPlanes() {
+        String planes = HEALTHY + "adapter|mlx5_0|/pci/0|physical\nport|smi0|1|4: ACTIVE|5: LinkUp\nadapter|smi0|";
+
+        assertThat(result(planes + "/pci/0|physical").passed()).isTrue();
+        assertThat(result(planes + "/pci/9|physical").passed()).isFalse();
+    }
+
+    @Test
+    void aCardInSwitchdevModeNeedsAnActiveVirtualFunction() {
+        String card = HEALTHY + "raw-port|rail0|18|4: ACTIVE|5: LinkUp\nadapter|mlx5_1|/pci/1|";
+
+        assertThat(NodeResult.text(List.of(result(card + "physical"))))
+                .contains("for each of rail0", "1 of 1 node passed");
+        assertThat(NodeResult.text(List.of(result(card + "virtual")))).doesNotContain("rail0");
     }
 
     @Test
