@@ -161,6 +161,11 @@ public final class ProcessCluster implements AutoCloseable {
     /** The same for an agent, whose data directory must be {@link #agentDirectory}. */
     public void startAgentFrom(Path config, Host host, String name) {
         hosts.put(name, host);
+        startAgentFrom(config, name);
+    }
+
+    /** Starts such an agent on this host. */
+    public void startAgentFrom(Path config, String name) {
         agentConfigs.put(name, "");
         start(name, "io.surestate.agent.AgentMain", List.of("--config", config.toString()));
     }
