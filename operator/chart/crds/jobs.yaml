@@ -676,6 +676,8 @@ spec:
                 ignore_cordons: {description: "This is another spelling of ignoreCordons.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 resizeTime: {description: "For how long an elastic gang does no work when its size changes; 0s to 1d. After preemptions it grows only when that pays, and with 0s always at once. Default: 1m.", type: string}
                 resize_time: {description: "This is another spelling of resizeTime.", type: string}
+                imexChannel: {description: "A DNS label. All jobs of the tenant with this name run in one NVLink domain and have the same IMEX channel, so their GPUs can reach each other's memory. It needs devices, sets `topology.within` to `nvlink`, and excludes `regions`. Default: none.", type: string}
+                imex_channel: {description: "This is another spelling of imexChannel.", type: string}
                 status: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 element: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 origin: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}

@@ -49,6 +49,31 @@ class Rounds(unittest.TestCase):
     def free(self):
         return self.cache.nodes()["n"]
 
+    def test_a_named_channel_keeps_its_jobs_to_one_domain(self):
+        for name, domain in ("a", "one"), ("b", "two"):
+            spec = {"devices": [{"ordinal": one, "kind": "DEVICE_KIND_GPU"} for one in range(2)], "imex_channels": 8}
+            spec["domains"] = [{"level": "nvlink", "name": domain}]
+            self.tell(node={"name": name, "spec": spec, "status": {"state": "NODE_STATE_READY"}})
+        first, second, other = jobs = [self.job(uid, {}) for uid in ("first", "second", "other")]
+        first.message.spec.imex_channel = second.message.spec.imex_channel = "kv"
+        seen = []
+
+        def look(round, job=second):
+            seen.append("".join(node.name for node in round.nodes_for(job.tasks[0])))
+
+        def function(round):
+            look(round)
+            round.place(first.tasks[0], round.nodes[1])
+            look(round)
+            look(round, other)
+            round.unplace(first.tasks[0])
+            look(round)
+
+        self.decide(function, *jobs)
+        self.tell(allocation={"id": "1", "node": "a", "imex_channel": {"name": "kv"}})
+        self.decide(look, *jobs)
+        self.assertEqual(seen, ["ab", "b", "abn", "ab", "a"])
+
     def test_further_calls_of_the_placer_send_only_what_has_changed(self):
         a, b, c, d, e = jobs = [self.job(uid, {}) for uid in "abcde"]
 

@@ -125,6 +125,14 @@ class Cache:
     def bound_to(self, uid: str) -> Collection[messages.Allocation]:
         return self._bound.get(uid, {}).values()
 
+    def channel_members(self) -> list[messages.Allocation]:
+        """The allocations that hold a named IMEX channel. This reads all allocations."""
+        return [one for held in self._allocations.values() for one in held.values() if one.imex_channel.name]
+
+    def message(self, node: str) -> messages.Node:
+        """The Node message of a node in whichever state, or an empty one."""
+        return self._hardware[node].message if node in self._hardware else messages.message("Node")
+
     def touch(self, node: str) -> None:
         self._stale.add(node)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import cached_property
 
 from . import messages
@@ -81,6 +81,8 @@ class PendingJob:
         self._retry_at = 0.0
         self._retry_revision = 0
         self._excluded: frozenset[str] = frozenset()
+        # Each round sets the test of the nodes that its imexChannel allows, if it has one.
+        self._channel_allows: Callable[[messages.Node], bool] | None = None
         # Whether the function has claimed its turn, once a round has had the job.
         self._claims: bool | None = None
         # The hold of the last turn for which it has had a round.
@@ -170,7 +172,7 @@ class PendingJob:
         """Equal for jobs that the built-in placer treats alike."""
         spec = self.message.spec
         sizes = [(g.count, g.min_count, g.target_count, g.spares, g.topology.SerializeToString()) for g in spec.groups]
-        kind = (spec.type, spec.classification.type, spec.topology.SerializeToString())
+        kind = (spec.type, spec.classification.type, spec.topology.SerializeToString(), spec.imex_channel)
         return (self.tenant, spec.time_limit_millis, *kind, *sizes, *self._shapes)
 
     @cached_property

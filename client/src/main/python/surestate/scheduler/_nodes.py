@@ -108,7 +108,7 @@ class Node:
         return self._readings.of(self.name)
 
     def fits(self, task: Task) -> bool:
-        """Whether Round.place can put the task here. It heeds node selectors, pools and classes, but no topology."""
+        """Whether Round.place can put the task here. It heeds selectors, pools, classes and channels, not topology."""
         if task.device_milli > self.device_milli or task.cpu_milli > self.cpu_milli:
             return False
         fits = self._fits.get(task._shape)
@@ -116,7 +116,8 @@ class Node:
             if len(self._fits) >= _SHAPES_MAX:
                 self._fits.clear()
             fits = self._fits[task._shape] = self._has_room(task) and self._choose_devices(task) is not None
-        return fits and self.name not in task.job._excluded
+        allows = task.job._channel_allows
+        return fits and self.name not in task.job._excluded and (allows is None or allows(self.message))
 
     def _has_room(self, task: Task) -> bool:
         count, fraction = divmod(task.cpu_milli, WHOLE)

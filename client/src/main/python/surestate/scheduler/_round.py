@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterable
 from functools import cached_property
 
 from .._errors import SurestateError
-from . import messages
+from . import _channels, messages
 from ._cache import Cache
 from ._domains import TopologyDomain, build_tree
 from ._jobs import RUNNING, PendingJob, Task
@@ -62,6 +62,7 @@ class Round:
         self._misfits: dict[object, str] = {}
         self._failure = ""
         self._over = False
+        _channels.restrict(cache, self.jobs, self._placed)
         for allocation in own:
             self._add(allocation.node, allocation.claim, 1)
 
@@ -105,7 +106,7 @@ class Round:
     def nodes_for(self, task: Task) -> list[Node]:
         """The nodes that the task fits now. With many jobs, this is much faster than asking each node."""
         nodes = [node for node in self._fitting.get(task._shape, self._nodes.values()) if node.fits(task)]
-        if not task.job._excluded:
+        if not task.job._excluded and task.job._channel_allows is None:
             self._fitting[task._shape] = nodes
         return list(nodes)
 

@@ -4,6 +4,7 @@ import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.filter.FailedNodesFilter;
 import io.surestate.scheduler.filter.FileSystemFilter;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.filter.OversizedNodesFilter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,9 +19,14 @@ import java.util.TreeSet;
  * @param disfavored nodes that it uses only if it does not fit without them, with the worst one last
  * @param oversized nodes that it never uses, because it would get more than its limits allow
  * @param hung nodes that it does not use while a path that it needs hangs there
+ * @param channel keeps it with the jobs that share its named IMEX channel
  */
 public record AvoidedNodes(
-        Set<String> excluded, List<String> disfavored, Set<String> oversized, FileSystemFilter hung) {
+        Set<String> excluded,
+        List<String> disfavored,
+        Set<String> oversized,
+        FileSystemFilter hung,
+        NamedChannelFilter channel) {
     public static final AvoidedNodes NONE = new AvoidedNodes(Set.of(), List.of());
 
     public AvoidedNodes {
@@ -28,16 +34,24 @@ public record AvoidedNodes(
         disfavored = List.copyOf(disfavored);
     }
 
+    public AvoidedNodes(Set<String> excluded, List<String> disfavored, Set<String> oversized, FileSystemFilter hung) {
+        this(excluded, disfavored, oversized, hung, NamedChannelFilter.NONE);
+    }
+
     public AvoidedNodes(Set<String> excluded, List<String> disfavored) {
         this(excluded, disfavored, Set.of(), FileSystemFilter.NONE);
     }
 
     public AvoidedNodes withOversized(Set<String> nodes) {
-        return nodes.isEmpty() ? this : new AvoidedNodes(excluded, disfavored, nodes, hung);
+        return nodes.isEmpty() ? this : new AvoidedNodes(excluded, disfavored, nodes, hung, channel);
     }
 
     public AvoidedNodes withHung(FileSystemFilter filter) {
-        return filter.equals(hung) ? this : new AvoidedNodes(excluded, disfavored, oversized, filter);
+        return filter.equals(hung) ? this : new AvoidedNodes(excluded, disfavored, oversized, filter, channel);
+    }
+
+    public AvoidedNodes withChannel(NamedChannelFilter filter) {
+        return filter.equals(channel) ? this : new AvoidedNodes(excluded, disfavored, oversized, hung, filter);
     }
 
     /** Disfavors the nodes on which the job has failed. */
@@ -52,7 +66,8 @@ public record AvoidedNodes(
     }
 
     public NodeScope allowed(NodeScope scope) {
-        NodeScope reachable = hung.ifActive().map(scope::with).orElse(scope);
+        NodeScope near = channel.ifActive().map(scope::with).orElse(scope);
+        NodeScope reachable = hung.ifActive().map(near::with).orElse(near);
         NodeScope small = oversized.isEmpty() ? reachable : reachable.with(new OversizedNodesFilter(oversized));
         return excluded.isEmpty() ? small : small.with(new FailedNodesFilter(excluded));
     }

@@ -4,6 +4,7 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.filter.FileSystemFilter;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import java.util.List;
 
 /**
@@ -121,6 +122,11 @@ public record PendingGang(
         public Joined(String group, int index, String node) {
             this(group, index, node, List.of());
         }
+    }
+
+    /** Returns the gang as it would be if it named no IMEX channel. */
+    public PendingGang ignoringChannel() {
+        return avoiding(avoided.withChannel(NamedChannelFilter.NONE));
     }
 
     /** Returns the gang as it would be if all its file systems answered. */

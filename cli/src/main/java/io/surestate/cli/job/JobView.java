@@ -70,6 +70,7 @@ final class JobView {
                                 .collect(Collectors.joining(", ")))
                 .pair("Size:", size(reply))
                 .pair("Domains:", domains(reply.getPlacement()))
+                .pair("IMEX channel:", channel(job.getSpec().getImexChannel(), reply.getPlacement()))
                 .pair("Split:", split(reply.getPlacement()))
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))
@@ -131,6 +132,16 @@ final class JobView {
                 .map(domain -> (domain.getPath().isEmpty() ? "none" : domain.getPath()) + " ("
                         + Words.counted(domain.getNodes(), "node") + ")")
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Formats the number of the channel in each domain that has one, after the name if there is one. */
+    private static String channel(String name, JobPlacement placement) {
+        String numbers = placement.getDomainsList().stream()
+                .filter(domain -> domain.getImexChannel() != 0)
+                .map(domain -> Integer.toString(domain.getImexChannel()))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return name.isEmpty() || numbers.isEmpty() ? name + numbers : name + " (" + numbers + ")";
     }
 
     private static String split(JobPlacement placement) {

@@ -252,6 +252,19 @@ final class Cache {
         return nodes;
     }
 
+    /** Returns the allocations that hold a named IMEX channel. It reads all allocations. */
+    List<Allocation> channelMembers() {
+        return allocations.values().stream()
+                .flatMap(ofNode -> ofNode.values().stream())
+                .filter(allocation -> !allocation.getImexChannel().getName().isEmpty())
+                .toList();
+    }
+
+    /** Returns the message of a node in whichever state, or the default instance. */
+    io.surestate.api.v1.Node message(String node) {
+        return messages.getOrDefault(node, io.surestate.api.v1.Node.getDefaultInstance());
+    }
+
     /** Returns the allocations of a running job. */
     Collection<Allocation> boundTo(String uid) {
         return bound.getOrDefault(uid, Map.of()).values();

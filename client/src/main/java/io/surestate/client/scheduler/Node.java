@@ -99,7 +99,7 @@ public final class Node {
         return Collections.unmodifiableMap(devices);
     }
 
-    /** Whether {@link Round#place} can put the task here. It heeds node selectors, pools and classes, but no topology. */
+    /** Whether {@link Round#place} can put the task here. It heeds node selectors, pools, classes and {@code imexChannel}, but no topology. */
     public boolean fits(Task task) {
         return claim(task, ordinal -> true).isPresent();
     }
@@ -109,7 +109,8 @@ public final class Node {
                 || task.cpuMilli() > cpuMilli
                 || task.memoryBytes() > memoryBytes()
                 || task.job().excluded.contains(name())
-                || !admits(task.group())) {
+                || !admits(task.group())
+                || !task.job().channelAllows.test(message.getSpec())) {
             return Optional.empty();
         }
         Claim.Builder claim = Claim.newBuilder().setMemoryBytes(task.memoryBytes());

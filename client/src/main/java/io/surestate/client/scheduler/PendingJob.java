@@ -8,12 +8,14 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -34,6 +36,9 @@ public final class PendingJob {
     String offeredHold = "";
 
     final Set<String> excluded = new HashSet<>();
+
+    /** Each round sets the nodes that the job's {@code imexChannel} allows. */
+    Predicate<NodeSpec> channelAllows = any -> true;
 
     private final Clock clock;
     private Job message;
@@ -172,6 +177,7 @@ public final class PendingJob {
                     spec.getTypeValue(),
                     spec.getClassification().getTypeValue(),
                     spec.getTopology(),
+                    spec.getImexChannel(),
                     spec.getGroupsList().stream().map(PendingJob::shape).toList());
         }
         return requirements;

@@ -98,6 +98,8 @@ public final class Round {
                 .mapToInt(gang -> Math.max(gang.getPlacementsCount(), gang.getEvictionsCount()))
                 .sum();
         this.victims = new Victims(cache, byName);
+        NamedChannels.restrict(
+                cache, jobs, job -> placed.getOrDefault(job, Map.of()).values());
     }
 
     /** Those that can be placed now, by priority and then by age. */
@@ -115,7 +117,8 @@ public final class Round {
         List<Node> found = fitting.getOrDefault(task.shape(), nodes).stream()
                 .filter(node -> node.fits(task))
                 .toList();
-        if (task.job().excluded.isEmpty()) {
+        if (task.job().excluded.isEmpty()
+                && task.job().message().getSpec().getImexChannel().isEmpty()) {
             fitting.put(task.shape(), found);
         }
         return found;

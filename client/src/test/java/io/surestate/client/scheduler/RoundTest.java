@@ -89,6 +89,56 @@ class RoundTest {
         return cache.nodes().values().stream().mapToLong(Node::deviceMilli).sum();
     }
 
+    private void tray(String name, String domain) {
+        WatchEvent.Builder event = WatchEvent.newBuilder().setNode(cache.message("n"));
+        event.getNodeBuilder()
+                .setName(name)
+                .getSpecBuilder()
+                .setImexChannels(8)
+                .addDomainsBuilder()
+                .setLevel("nvlink")
+                .setName(domain);
+        cache.apply(List.of(event.build()), 2);
+    }
+
+    private PendingJob member(String uid) {
+        Job.Builder job = job(uid, 1, 0, GPU).message().toBuilder().setGeneration(2);
+        job.getSpecBuilder().setImexChannel("kv");
+        cache.apply(List.of(WatchEvent.newBuilder().setJob(job).build()), 3);
+        return cache.waiting().stream()
+                .filter(waiting -> waiting.uid().equals(uid))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aNamedChannelKeepsItsJobsToOneDomain() {
+        tray("a", "one");
+        tray("b", "two");
+        Task first = member("first").tasks().get(0);
+        Task second = member("second").tasks().get(0);
+        Task other = job("other", 1, 0, GPU).tasks().get(0);
+        decide(round -> {
+            assertThat(round.nodesFor(first)).extracting(Node::name).containsExactly("a", "b");
+            round.place(first, round.nodes().get(1));
+            assertThat(round.nodesFor(second)).extracting(Node::name).containsExactly("b");
+            assertThat(round.nodesFor(other)).hasSize(3);
+            round.unplace(first);
+            assertThat(round.nodesFor(second)).hasSize(2);
+        });
+
+        WatchEvent.Builder held = WatchEvent.newBuilder();
+        held.getAllocationBuilder()
+                .setId("1")
+                .setNode("a")
+                .getImexChannelBuilder()
+                .setName("kv");
+        cache.apply(List.of(held.build()), 4);
+
+        decide(round ->
+                assertThat(round.nodesFor(second)).extracting(Node::name).containsExactly("a"));
+    }
+
     @Test
     void furtherCallsOfThePlacerSendOnlyWhatHasChanged() {
         List<PendingJob> jobs = Stream.of("a", "b", "c", "d", "e")

@@ -156,6 +156,15 @@ class ImexTasksTest {
         assertThat(run(task(channel, "", script()), Optional.empty())).isEqualTo(Integer.toString(channel));
     }
 
+    @Test
+    void aTaskOpensOnlyTheNamedChannelThatAnotherJobHasCreated() throws IOException {
+        imex.create(5);
+        DesiredTask.Builder member = task(5, "", script()).toBuilder();
+        member.getAllocationBuilder().getImexChannelBuilder().setName("kv-cache");
+
+        assertThat(run(member.build(), Optional.empty())).isEqualTo("5");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void aTaskOfAnAuthenticatedJobSeesNoOtherFile(int channel) throws IOException {

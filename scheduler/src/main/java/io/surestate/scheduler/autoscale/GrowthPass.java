@@ -27,8 +27,10 @@ import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.FewestDomains;
 import io.surestate.scheduler.cluster.usage.HungPaths;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.jobclass.JobGrant;
@@ -62,7 +64,12 @@ final class GrowthPass {
 
     /** Jobs with equal requests fail to fit for the same reason. */
     private record Request(
-            String tenant, JobSpec needs, Restrictions restrictions, List<String> hungPaths, int domains) {}
+            String tenant,
+            JobSpec needs,
+            Restrictions restrictions,
+            List<String> hungPaths,
+            int domains,
+            NamedChannelFilter channel) {}
 
     private final QueueSnapshot queue;
     private final ClusterState state;
@@ -271,7 +278,8 @@ final class GrowthPass {
                 JobFacts.needs(job.getSpec()),
                 restrictions,
                 hungPaths.filterFor(job).paths(),
-                domainWait(job).domains());
+                domainWait(job).domains(),
+                ChannelFilters.forStart(state, job));
         Optional<GangPlacement> found = failed.containsKey(request) ? Optional.empty() : search(job, restrictions);
         if (found.isEmpty()) {
             failed.computeIfAbsent(
@@ -330,7 +338,8 @@ final class GrowthPass {
                 true,
                 AvoidedNodes.NONE
                         .withOversized(JobGrant.of(state, job).oversized())
-                        .withHung(hungPaths.filterFor(job)));
+                        .withHung(hungPaths.filterFor(job))
+                        .withChannel(ChannelFilters.forStart(state, job)));
         DomainWait wait = domainWait(job);
         return wait.isActive() ? fewestDomains.in(state, state.revision()).limit(gang, wait.domains()) : gang;
     }

@@ -16,6 +16,7 @@ import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
+import io.surestate.scheduler.cluster.usage.RoomiestDomains;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -118,8 +119,14 @@ final class PassSearch {
         parts.planner().excludeSuspects(entry, now);
         PendingGang gang = entry.gang(tracker);
         List<NodeScope> first = new ArrayList<>();
-        if (requests.rigid && gang.avoided().disfavored().isEmpty()) {
+        boolean plain = requests.rigid && gang.avoided().disfavored().isEmpty();
+        if (plain) {
             preferred(requests, job, scope).ifPresent(first::add);
+        }
+        if (requests.key.channel().choosesDomain()) {
+            first.addAll(RoomiestDomains.of(
+                    tracker.state(), tracker.eligibleNodes().contains(requests.nodes(tracker)), scope));
+        } else if (plain) {
             first.addAll(replicas.preferred(entry.job(), scope));
             first.addAll(entry.hasImages() ? imageLocality.preferred(entry.job().getSpec(), scope) : List.of());
         }

@@ -14,6 +14,7 @@ import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NamedChannels;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ final class ReplicaSpread {
     /** Returns ever larger parts of the scope. */
     List<NodeScope> preferred(Job job, NodeScope scope) {
         if (!job.hasReplicaOf()
+                || NamedChannels.isMember(job)
                 || replicas(job).isEmpty()
                 || !Rules.of(state.meta().getRulesList())
                         .of(JobType.JOB_TYPE_SERVICE)

@@ -29,6 +29,7 @@ import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.cluster.usage.ImexShortage;
 import io.surestate.scheduler.filter.BackfillFilter;
@@ -237,6 +238,7 @@ public final class Explainer {
         List<NodeFilter> filters = new ArrayList<>(
                 NodeFilters.ofJob(closed, trials.queue().waits().excluded(job.getUid()), ahead.filtersFor(job)));
         new HungPaths(snapshot.state()).filterFor(job).ifActive().ifPresent(filters::add);
+        ChannelFilters.forStart(snapshot.state(), job).ifActive().ifPresent(filters::add);
         new ImexShortage(snapshot.state()).filterFor(snapshot.state(), job).ifPresent(filters::add);
         explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));
         snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));

@@ -54,6 +54,11 @@ public final class JobPlacements {
                 .addDomainsBuilder()
                 .setPath(path)
                 .setTasks(own.size())
+                .setImexChannel(own.stream()
+                        .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream())
+                        .mapToInt(allocation -> allocation.getImexChannel().getNumber())
+                        .max()
+                        .orElse(0))
                 .setNodes((int) own.stream().map(Task::getNode).distinct().count()));
         if (live && byPath.size() == 1) {
             placement.setFewestDomains(1);

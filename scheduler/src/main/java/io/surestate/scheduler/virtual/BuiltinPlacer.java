@@ -16,7 +16,9 @@ import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.HungPaths;
+import io.surestate.scheduler.cluster.usage.RoomiestDomains;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.view.NodeSignals;
@@ -155,7 +157,15 @@ public final class BuiltinPlacer {
         NodeScope scope = request.getNodesCount() == 0
                 ? NodeScope.of(filters)
                 : NodeScope.of(filters).within(new TreeSet<>(request.getNodesList()));
-        Optional<GangPlacement> placed = scheduler.take(gang, scope);
+        List<NodeScope> scopes = new ArrayList<>();
+        if (ChannelFilters.forStart(jobs, job).choosesDomain()) {
+            scopes.addAll(RoomiestDomains.of(jobs, any -> true, scope));
+        }
+        scopes.add(scope);
+        Optional<GangPlacement> placed = Optional.empty();
+        for (int i = 0; i < scopes.size() && placed.isEmpty(); i++) {
+            placed = scheduler.take(gang, scopes.get(i));
+        }
         placed.ifPresent(session.assumed::add);
         PlaceGangResponse.Builder response = PlaceGangResponse.newBuilder();
         placed.ifPresentOrElse(
@@ -169,6 +179,7 @@ public final class BuiltinPlacer {
     /** Only a scheduler that claims turns has backfill reservations, and its own jobs would otherwise take their nodes. */
     private List<NodeFilter> filters(Job job, ClusterState state, long clusterMillis) {
         List<NodeFilter> filters = new ArrayList<>();
+        ChannelFilters.forStart(state, job).ifActive().ifPresent(filters::add);
         List<Window> closed = closedTo(job, state, clusterMillis);
         if (!closed.isEmpty()) {
             filters.add(new ReservationFilter(closed));

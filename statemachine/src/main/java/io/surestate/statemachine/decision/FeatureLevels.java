@@ -324,6 +324,9 @@ public final class FeatureLevels {
     /** IMEX channels are counted for each cluster UUID, and follow a node that joins another. */
     public static final int CLUSTER_CHANNELS = 13;
 
+    /** Jobs of a tenant can share a named IMEX channel and its NVLink domain. */
+    public static final int NAMED_CHANNELS = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

@@ -82,6 +82,9 @@ public final class ConfirmHoldHandler {
                 conflicts.aboutPlacement(position);
                 checkAllocation(txn, own.get(position), open, conflicts);
             }
+            if (txn.hasLevel(FeatureLevels.NAMED_CHANNELS) && conflicts.none()) {
+                ChannelDomainCheck.ofHeld(txn.state(), own, conflicts);
+            }
             if (conflicts.none()) {
                 limits.ifPresent(rules -> rules.checkHeld(txn, gang, own, conflicts));
             }

@@ -146,6 +146,9 @@ final class GangCommit {
         } else if (gang.getEvictionsCount() == 0) {
             conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, "gang", "empty", "placements or evictions");
         }
+        if (txn.hasLevel(FeatureLevels.NAMED_CHANNELS) && gang.getPlacementsCount() > 0 && conflicts.none()) {
+            ChannelDomainCheck.ofGang(before, gang, conflicts);
+        }
         if (commitContext.limits().isPresent() && gang.getPlacementsCount() > 0 && conflicts.none()) {
             commitContext.limits().get().checkPlaced(before, txn, gang, conflicts);
         }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.ImexChannel;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Placement;
@@ -15,6 +16,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobChannels;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NamedChannels;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.JobState;
 import java.util.Comparator;
@@ -31,20 +33,29 @@ final class ImexChoice {
 
     private final Map<String, Integer> byDomain = new TreeMap<>();
 
-    private ImexChoice() {}
+    private final String name;
+
+    private ImexChoice(String name) {
+        this.name = name;
+    }
 
     /** Adds a conflict for each domain that has no channel for the gang. */
     static ImexChoice of(StateTransaction txn, GangPlacement gang, JobEntry entry, Conflicts conflicts) {
-        ImexChoice choice = new ImexChoice();
+        ImexChoice choice = new ImexChoice(
+                txn.hasLevel(FeatureLevels.NAMED_CHANNELS)
+                        ? entry.job().getSpec().getImexChannel()
+                        : "");
         if (!txn.hasLevel(FeatureLevels.IMEX_CHANNELS)
                 || !ImexChannels.areNeededBy(entry.job().getSpec())) {
             return choice;
         }
         ClusterState state = txn.state();
         Map<String, Node> narrowest = narrowestNodes(state, gang);
-        boolean grows = !narrowest.isEmpty()
-                && (entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
-                        || entry.state() == JobState.NOMINATED_IN_PLACE);
+        if (!choice.name.isEmpty()) {
+            narrowest.forEach((domain, node) -> choice.addNamed(state, entry.job(), domain, node, conflicts));
+            return choice;
+        }
+        boolean grows = !narrowest.isEmpty() && keepsItsTasks(entry);
         JobChannels used = grows ? JobChannels.of(state, entry) : JobChannels.none(state);
         Map<String, Node> ofScope = new TreeMap<>();
         narrowest.forEach((domain, node) -> ofScope.merge(ImexChannels.scope(state, domain), node, NARROWER));
@@ -56,34 +67,63 @@ final class ImexChoice {
                 joined = ImexChannels.heldBy(state, uid, domain);
             }
             Optional<Allocation> rival = used.rivalIn(domain);
-            int channels = node.getSpec().getImexChannels();
-            int number = joined.orElseGet(() -> choose(
-                    state,
-                    uid,
-                    domain,
-                    ofScope.getOrDefault(ImexChannels.scope(state, domain), node)
-                            .getSpec()
-                            .getImexChannels()));
-            if (rival.isEmpty() && ImexChannels.offers(channels, number)) {
-                choice.byDomain.put(domain, number);
-            } else if (rival.isEmpty() && joined.isPresent()) {
-                conflicts.add(
-                        ConflictKind.CONFLICT_KIND_NODE,
-                        node.getName(),
-                        "IMEX channels",
-                        Integer.toString(channels),
-                        "more than " + number + ", which is the job's channel");
+            if (rival.isPresent()) {
+                taken(state, node, rival.get(), conflicts);
+            } else if (joined.isPresent()) {
+                choice.join(domain, node, joined.getAsInt(), conflicts);
             } else {
-                conflicts.taken(
-                        node.getName(),
-                        "IMEX channels",
-                        new Conflicts.Amount(1, 0),
-                        rival.orElseGet(
-                                () -> ImexChannels.holders(state, domain).get(0)),
-                        state.revision());
+                Node limiting = ofScope.getOrDefault(ImexChannels.scope(state, domain), node);
+                choice.take(
+                        state,
+                        domain,
+                        limiting,
+                        choose(state, uid, domain, limiting.getSpec().getImexChannels()),
+                        conflicts);
             }
         });
         return choice;
+    }
+
+    /** Returns whether further placements of the job join tasks or nominations that it has. */
+    static boolean keepsItsTasks(JobEntry entry) {
+        return entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                || entry.state() == JobState.NOMINATED_IN_PLACE;
+    }
+
+    /** A named channel is never the shared one, which all other tenants could open. */
+    private void addNamed(ClusterState state, Job job, String domain, Node node, Conflicts conflicts) {
+        OptionalInt joined = NamedChannels.number(state, job, domain);
+        if (joined.isPresent() || !ImexChannels.offers(node.getSpec().getImexChannels(), ImexChannels.SHARED + 1)) {
+            join(domain, node, joined.orElse(ImexChannels.SHARED + 1), conflicts);
+        } else {
+            take(state, domain, node, ImexChannels.lowestFree(state, domain), conflicts);
+        }
+    }
+
+    private void join(String domain, Node node, int number, Conflicts conflicts) {
+        int channels = node.getSpec().getImexChannels();
+        if (ImexChannels.offers(channels, number)) {
+            byDomain.put(domain, number);
+        } else {
+            conflicts.add(
+                    ConflictKind.CONFLICT_KIND_NODE,
+                    node.getName(),
+                    "IMEX channels",
+                    Integer.toString(channels),
+                    "more than " + number + ", which is the job's channel");
+        }
+    }
+
+    private void take(ClusterState state, String domain, Node node, int number, Conflicts conflicts) {
+        if (ImexChannels.offers(node.getSpec().getImexChannels(), number)) {
+            byDomain.put(domain, number);
+        } else {
+            taken(state, node, ImexChannels.holders(state, domain).get(0), conflicts);
+        }
+    }
+
+    private static void taken(ClusterState state, Node node, Allocation holder, Conflicts conflicts) {
+        conflicts.taken(node.getName(), "IMEX channels", new Conflicts.Amount(1, 0), holder, state.revision());
     }
 
     /** All tasks of a scope must use one channel, so a single agent that can assign none leaves them the shared one. */
@@ -121,7 +161,9 @@ final class ImexChoice {
         int number = byDomain.getOrDefault(domain, ImexChannels.SHARED);
         return number == ImexChannels.SHARED
                 ? allocation
-                : allocation.setImexChannel(
-                        ImexChannel.newBuilder().setDomain(domain).setNumber(number));
+                : allocation.setImexChannel(ImexChannel.newBuilder()
+                        .setDomain(domain)
+                        .setNumber(number)
+                        .setName(name));
     }
 }

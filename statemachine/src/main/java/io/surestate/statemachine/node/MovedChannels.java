@@ -72,7 +72,7 @@ final class MovedChannels {
         return allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND
                 && ImexChannels.rival(
                                 txn.state(),
-                                allocation.getTask().getJobUid(),
+                                ImexChannels.ownerOf(allocation),
                                 domain,
                                 allocation.getImexChannel().getNumber())
                         .isPresent();

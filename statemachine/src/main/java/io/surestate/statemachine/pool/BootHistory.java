@@ -110,6 +110,7 @@ public record BootHistory(
         boolean placed = member.getDomainsCount() + template.getDomainsCount() > 0;
         return !NodePools.hasHardware(member)
                 || (!placed && namesLevel(job.getTopology()))
+                || !job.getImexChannel().isEmpty()
                 || job.getGroupsList().stream()
                         .anyMatch(group -> (group.getTrusted() && !attested)
                                 || (!placed && namesLevel(group.getTopology()))

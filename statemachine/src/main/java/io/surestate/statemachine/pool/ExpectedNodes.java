@@ -116,7 +116,11 @@ public final class ExpectedNodes {
             spec = templated ? ExpectedSpecs.of(resized(spec, history, template), template) : spec;
             if (history.largest().isPresent()) {
                 NodeSpec largest = history.largest().get();
-                spec = ExpectedSpecs.withDetailsOf(templated ? spec : ExpectedSpecs.atLeast(spec, largest), largest);
+                spec =
+                        ExpectedSpecs.withDetailsOf(templated ? spec : ExpectedSpecs.atLeast(spec, largest), largest)
+                                .toBuilder()
+                                .setImexChannels(largest.getImexChannels())
+                                .build();
             }
         }
         return described(entry, spec, retries && history.attested(), retries);

@@ -15,7 +15,7 @@ import org.pcollections.TreePSet;
 
 /**
  * Secondary index of allocations: by hold, name, nominated job, spares of a job, use of cluster-wide resources, and the
- * cluster UUID of an IMEX channel. Immutable.
+ * cluster UUID and the name of an IMEX channel. Immutable.
  *
  * @param entries by owner, then by node, then by id
  * @param labelBytes is the estimated heap of the labels of all allocations
@@ -53,6 +53,10 @@ record AllocationIndex(TreePSet<Entry> entries, long labelBytes) {
         return "imex/" + Supernodes.nvlinkCluster(domain);
     }
 
+    static String ofImexName(String tenant, String name) {
+        return "imex-name/" + tenant + "/" + name;
+    }
+
     /** Allocations that use a cluster-wide resource. */
     static final String OF_CLUSTER = "cluster/";
 
@@ -73,6 +77,10 @@ record AllocationIndex(TreePSet<Entry> entries, long labelBytes) {
         }
         if (allocation.hasImexChannel()) {
             ImexChannels.domainsOf(allocation).forEach(domain -> keys.add(ofImexCluster(domain)));
+        }
+        if (!allocation.getImexChannel().getName().isEmpty()) {
+            keys.add(ofImexName(
+                    allocation.getTenant(), allocation.getImexChannel().getName()));
         }
         return keys;
     }

@@ -293,6 +293,11 @@ public final class ClusterState {
         return nodes.byOwner().of(AllocationIndex.ofImexCluster(domain)).size();
     }
 
+    /** Returns the live allocations that hold the tenant's IMEX channel of this name, by node, then by id. */
+    public List<Allocation> imexMembers(String tenant, String name) {
+        return owned(AllocationIndex.ofImexName(tenant, name));
+    }
+
     private List<Allocation> owned(String owner) {
         List<Allocation> owned = new ArrayList<>();
         NodeEntry node = null;

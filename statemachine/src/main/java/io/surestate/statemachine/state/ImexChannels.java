@@ -4,6 +4,7 @@ import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ImexChannel;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Says which IMEX channels are taken. A channel is part of each GPU allocation of its job in a {@linkplain #scope scope}, so
@@ -26,13 +28,29 @@ public final class ImexChannels {
 
     private ImexChannels() {}
 
-    /** Whether the job's GPU tasks can come to lie on several nodes, at its start or by growth. */
+    /** Whether the job names a channel, or its GPU tasks can come to lie on several nodes, at its start or by growth. */
     public static boolean areNeededBy(JobSpec spec) {
         int tasks = 0;
         for (TaskGroup group : spec.getGroupsList()) {
             tasks += areUsedBy(group) ? group.getCount() : 0;
         }
-        return tasks > 1;
+        return tasks > 1 || !spec.getImexChannel().isEmpty();
+    }
+
+    /** Returns who owns the job's channels. That is the job, or all jobs of its tenant that name the same channel. */
+    public static String ownerOf(Job job) {
+        return owner(job.getUid(), job.getTenant(), job.getSpec().getImexChannel());
+    }
+
+    public static String ownerOf(Allocation allocation) {
+        return owner(
+                allocation.getTask().getJobUid(),
+                allocation.getTenant(),
+                allocation.getImexChannel().getName());
+    }
+
+    private static String owner(String jobUid, String tenant, String name) {
+        return name.isEmpty() ? jobUid : tenant + "/" + name;
     }
 
     /** A request may name a class of devices instead of their kind, so any device counts. */
@@ -81,21 +99,21 @@ public final class ImexChannels {
         return taken.nextClearBit(SHARED + 1);
     }
 
-    /** Returns a channel that only the job holds, with an allocation of whichever attempt and in whichever state. */
-    public static OptionalInt heldBy(ClusterState state, String jobUid, String domain) {
+    /** Returns a channel that only this owner holds, with an allocation of whichever attempt and in whichever state. */
+    public static OptionalInt heldBy(ClusterState state, String owner, String domain) {
         return holders(state, domain).stream()
-                .filter(holder -> holder.getTask().getJobUid().equals(jobUid))
+                .filter(holder -> ownerOf(holder).equals(owner))
                 .mapToInt(holder -> holder.getImexChannel().getNumber())
                 .distinct()
-                .filter(number -> rival(state, jobUid, domain, number).isEmpty())
+                .filter(number -> rival(state, owner, domain, number).isEmpty())
                 .findFirst();
     }
 
-    /** Returns an allocation of another job that holds this channel in the domain's scope. */
-    public static Optional<Allocation> rival(ClusterState state, String jobUid, String domain, int number) {
+    /** Returns an allocation of another owner that holds this channel in the domain's scope. */
+    public static Optional<Allocation> rival(ClusterState state, String owner, String domain, int number) {
         return holders(state, domain).stream()
                 .filter(holder -> holder.getImexChannel().getNumber() == number
-                        && !holder.getTask().getJobUid().equals(jobUid))
+                        && !ownerOf(holder).equals(owner))
                 .findFirst();
     }
 
@@ -111,10 +129,10 @@ public final class ImexChannels {
         if (allocation.hasImexChannel() && channel.getMovedTo().isEmpty()) {
             return true;
         }
-        String uid = allocation.getTask().getJobUid();
+        String owner = ownerOf(allocation);
         String domain = allocation.hasImexChannel() ? channel.getMovedTo() : presentDomain(state, allocation);
         return holders(state, domain).stream()
-                .allMatch(holder -> holder.getTask().getJobUid().equals(uid)
+                .allMatch(holder -> ownerOf(holder).equals(owner)
                         == (holder.getImexChannel().getNumber() == channel.getNumber()));
     }
 
@@ -138,23 +156,35 @@ public final class ImexChannels {
                     continue;
                 }
                 ImexChannel channel = allocation.getImexChannel();
-                String uid = allocation.getTask().getJobUid();
+                String owner = ownerOf(allocation);
                 domainsOf(allocation)
                         .forEach(domain -> holders.computeIfAbsent(
                                         Supernodes.nvlinkCluster(domain), first -> new ArrayList<>())
                                 .add(allocation));
-                String first = jobs.computeIfAbsent(List.of(channel.getDomain(), channel.getNumber()), same -> uid);
-                if (!first.equals(uid)) {
+                String first = jobs.computeIfAbsent(List.of(channel.getDomain(), channel.getNumber()), same -> owner);
+                if (!first.equals(owner)) {
                     found.add("IMEX channel " + channel.getNumber() + " of " + channel.getDomain() + " is held by jobs "
-                            + first + " and " + uid);
+                            + first + " and " + owner);
                 }
                 if (allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND
-                        && bound.computeIfAbsent(List.of(uid, channel.getDomain()), same -> channel.getNumber())
+                        && bound.computeIfAbsent(List.of(owner, channel.getDomain()), same -> channel.getNumber())
                                 != channel.getNumber()) {
-                    found.add("job " + uid + " uses two IMEX channels of " + channel.getDomain());
+                    found.add("job " + owner + " uses two IMEX channels of " + channel.getDomain());
                 }
             }
         }
+        holders.values().stream()
+                .flatMap(List::stream)
+                .filter(holder -> !holder.getImexChannel().getName().isEmpty())
+                .collect(Collectors.groupingBy(
+                        ImexChannels::ownerOf, TreeMap::new, Collectors.toCollection(LinkedHashSet::new)))
+                .forEach((owner, all) -> {
+                    Allocation any = all.iterator().next();
+                    if (!all.equals(new LinkedHashSet<>(state.imexMembers(
+                            any.getTenant(), any.getImexChannel().getName())))) {
+                        found.add("index of the IMEX channel " + owner);
+                    }
+                });
         holders.forEach((domain, all) -> {
             if (!new LinkedHashSet<>(all).equals(new LinkedHashSet<>(state.imexHolders(domain)))) {
                 found.add("index of the IMEX channels of " + domain);

@@ -49,5 +49,7 @@ public enum SimFeature {
     /** The jobs of the external schedulers claim turns in the built-in queue, which are taken, declined and missed. */
     TURNS,
     /** The racks of {@link #IMEX_CHANNELS} are repartitioned into other cliques under running jobs, and merged again. */
-    CLIQUE_CHANGES
+    CLIQUE_CHANGES,
+    /** Small jobs of all schedulers share named channels in the domains of {@link #IMEX_CHANNELS}. */
+    NAMED_CHANNELS
 }

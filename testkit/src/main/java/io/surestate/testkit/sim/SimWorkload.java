@@ -32,8 +32,11 @@ final class SimWorkload {
         if (settings.has(SimFeature.GUARANTEES)) {
             new SimGuarantees(world).begin();
         }
-        for (int i = 0; i < settings.jobs(); i++) {
-            Job job = vary(plain(i));
+        int members = SimChannels.areUsed(settings) ? SimChannels.JOBS : 0;
+        for (int i = 0; i < settings.jobs() + members; i++) {
+            Job job = i < settings.jobs()
+                    ? vary(plain(i))
+                    : SimChannels.named(vary(SimChannels.withGpus(plain(i + 1))), settings, random);
             if (settings.has(SimFeature.ELASTIC_GANGS)) {
                 world.events().after(random.nextInt((int) settings.faultMillis()), "", this::resizeOne);
             }

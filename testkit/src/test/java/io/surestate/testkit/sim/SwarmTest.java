@@ -178,19 +178,20 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
-    void channelsStayApartWhileCliquesChange() {
+    void channelsAreSharedOnlyByNameWhileCliquesChange() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, Integer.getInteger("cliqueSeeds", 8))
                 .mapToObj(seed -> SimSettings.of(seed)
                         .with(
                                 SimFeature.IMEX_CHANNELS,
                                 SimFeature.CLIQUE_CHANGES,
+                                SimFeature.NAMED_CHANNELS,
                                 SimFeature.STALLS,
                                 SimFeature.ELASTIC_GANGS))
                 .forEach(settings ->
                         seen.addAll(Seeds.run(settings, directory).counted().keySet()));
 
-        assertThat(seen).contains("clique-change-under-channel");
+        assertThat(seen).contains("clique-change-under-channel", "named-channel-shared");
     }
 
     @Test

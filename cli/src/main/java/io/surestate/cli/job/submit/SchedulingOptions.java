@@ -132,6 +132,12 @@ public final class SchedulingOptions {
     private List<String> pools = List.of();
 
     @Option(
+            names = "--imex-channel",
+            paramLabel = "NAME",
+            description = "Share an NVLink domain and an IMEX channel with the tenant's jobs that give this name.")
+    private Optional<String> imexChannel = Optional.empty();
+
+    @Option(
             names = "--regions",
             paramLabel = "NAME",
             split = ",",
@@ -191,6 +197,7 @@ public final class SchedulingOptions {
         hold.ifPresent(spec::setHeld);
         noRequeue.ifPresent(spec::setNoRequeue);
         trusted.ifPresent(spec::setTrusted);
+        imexChannel.ifPresent(spec::setImexChannel);
         priority.ifPresent(spec::setPriority);
         jobClass.ifPresent(spec::setJobClass);
         qos.ifPresent(spec::setQos);

@@ -109,7 +109,8 @@ public final class BackfillPlanner {
 
     /** Returns whether the job would fit if all registered nodes were empty and ready. */
     public boolean probeEmptyCluster(PendingJobs.Entry job) {
-        return empty.probe(job.gangOnAnyDomains(tracker).smallest().ignoringHungPaths());
+        return empty.probe(
+                job.gangOnAnyDomains(tracker).smallest().ignoringHungPaths().ignoringChannel());
     }
 
     /** Returns whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
@@ -134,6 +135,13 @@ public final class BackfillPlanner {
                     .isEmpty();
         }
         return requests.fitsUsable;
+    }
+
+    /** Returns whether only its named IMEX channel keeps the job from fitting the nodes in service, even if they were empty. */
+    public boolean isTooLargeForChannel(PendingJobs.Entry job) {
+        return !probeUsableHardware(job)
+                && !usable.probe(job.gangOnAnyDomains(tracker).smallest().ignoringChannel(), NodeScope.ALL)
+                        .isEmpty();
     }
 
     /** Returns whether the job would fit if the nodes in service outside these windows were empty. */
@@ -163,7 +171,8 @@ public final class BackfillPlanner {
                                 suspects,
                                 List.of(),
                                 requests.oversized(tracker),
-                                tracker.hungPaths().filterFor(job.job()))),
+                                tracker.hungPaths().filterFor(job.job()),
+                                requests.key.channel())),
                 NodeScope.outside(closedTo(job, now)));
         requests.excludedAtInventory = tracker.inventoryChangeCount();
         requests.excluded = others.isEmpty() ? Set.of() : suspects;

@@ -15,6 +15,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
+import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.JobGrant;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -114,7 +115,8 @@ public record Claimant(
                         excluded,
                         List.of(),
                         any.avoided().oversized(),
-                        any.avoided().hung()))
+                        any.avoided().hung(),
+                        any.avoided().channel()))
                 .smallest();
         int missing = job.getSpec().getGroupsList().stream()
                 .mapToInt(group -> Math.max(0, GroupSize.min(group) - tasks(gang, group)))
@@ -133,7 +135,11 @@ public record Claimant(
                 true,
                 AvoidedNodes.of(job, excluded)
                         .withOversized(JobGrant.of(tracker.state(), job).oversized())
-                        .withHung(tracker.hungPaths().filterFor(job)));
+                        .withHung(tracker.hungPaths().filterFor(job))
+                        .withChannel(
+                                joined.isEmpty()
+                                        ? ChannelFilters.forStart(tracker.state(), job)
+                                        : ChannelFilters.forGrowth(tracker.state(), job)));
     }
 
     private static PendingGang.Joined joined(UsageTracker tracker, Allocation held) {

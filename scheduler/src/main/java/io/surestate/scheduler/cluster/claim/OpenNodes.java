@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.claim;
 
+import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Job;
@@ -132,8 +133,13 @@ public record OpenNodes(
 
     /** Returns a test that passes for all nodes of its {@link #scope} that could hold one of its tasks, and for few others. */
     public Predicate<String> usable(Claimant claimant) {
-        Predicate<String> eligible = tracker.eligibleNodes()
+        Predicate<String> anywhere = tracker.eligibleNodes()
                 .contains(tracker.eligibleNodes().of(claimant.gang().variants()));
+        String domain = claimant.gang().avoided().channel().domain();
+        Predicate<String> eligible = domain.isEmpty()
+                ? anywhere
+                : anywhere.and(
+                        node -> Supernodes.nvlinkDomain(tracker.spec(node)).equals(domain));
         List<Window> closed = closedTo(claimant);
         Set<String> reserved = binding(claimant).reserved().nodes();
         return closed.isEmpty() && reserved.isEmpty()

@@ -9,6 +9,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.ClassRules;
@@ -23,6 +24,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +79,8 @@ public final class PendingJobs {
                     true,
                     AvoidedNodes.of(job, requests.excluded)
                             .withOversized(requests.oversized(tracker))
-                            .withHung(tracker.hungPaths().filterFor(requests.key.hungPaths())));
+                            .withHung(tracker.hungPaths().filterFor(requests.key.hungPaths()))
+                            .withChannel(requests.key.channel()));
         }
     }
 
@@ -102,6 +105,7 @@ public final class PendingJobs {
     private final TreeSet<Entry> byDomainWait = new TreeSet<>(
             Comparator.comparingLong((Entry entry) -> entry.domainWait().endMillis())
                     .thenComparingLong(Entry::id));
+    private final Set<RequestClass> withChannel = new LinkedHashSet<>();
     private final Map<Long, Entry> ignoringCordons = new LinkedHashMap<>();
     /** By the uid of a live array, this holds the first of the ids that are kept for its elements. */
     private final Map<String, Long> firstIds = new LinkedHashMap<>();
@@ -238,8 +242,12 @@ public final class PendingJobs {
                                 ? job.getSpec().getQos()
                                 : "",
                         tracker.hungPaths().neededBy(job),
-                        domainWait.domains()),
+                        domainWait.domains(),
+                        ChannelFilters.forGrowth(tracker.state(), job)),
                 key -> new RequestClass(key, classesCreated++));
+        if (requests.key.channel().ifActive().isPresent()) {
+            withChannel.add(requests);
+        }
         requests.add(JobFacts.shortestLimit(job), alternative);
         LimitedRequest limited =
                 byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
@@ -300,6 +308,23 @@ public final class PendingJobs {
                     .toList()
                     .forEach(entry -> put(entry.job(), clusterMillis));
         }
+        if (!withChannel.isEmpty()) {
+            followChannels(state, clusterMillis);
+        }
+    }
+
+    /** Puts the jobs whose named IMEX channel has got, changed or lost its domain into other classes. */
+    private void followChannels(ClusterState state, long clusterMillis) {
+        Set<RequestClass> stale = new LinkedHashSet<>(withChannel);
+        stale.removeIf(requests -> requests.key.channel().equals(ChannelFilters.in(state, requests.key.channel())));
+        if (!stale.isEmpty()) {
+            byId.values().stream()
+                    .filter(entry -> !entry.alternative() && stale.contains(entry.requests()))
+                    .toList()
+                    .forEach(entry -> put(entry.job(), clusterMillis));
+            // What is reserved for one of them may lie in another domain.
+            tracker.released();
+        }
     }
 
     /** Returns the cluster time at which the next wait for few domains ends, or {@link Long#MAX_VALUE}. */
@@ -359,6 +384,7 @@ public final class PendingJobs {
         }
         if (entry.requests().isEmpty()) {
             classes.remove(entry.requests().key);
+            withChannel.remove(entry.requests());
         }
     }
 }

@@ -7,6 +7,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.jobclass.JobGrant;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -37,9 +38,16 @@ public final class RequestClass {
      * @param qos theirs if classes preempt each other or if they take whole nodes, and otherwise empty
      * @param hungPaths the paths that they need and that hang on some node
      * @param domains the number of domains that they wait for, or 0
+     * @param channel says where their named IMEX channel is
      */
     public record Key(
-            String tenant, JobSpec needs, Set<String> suspects, String qos, List<String> hungPaths, int domains) {}
+            String tenant,
+            JobSpec needs,
+            Set<String> suspects,
+            String qos,
+            List<String> hungPaths,
+            int domains,
+            NamedChannelFilter channel) {}
 
     public final Key key;
     /** Classes are numbered as they are created. */

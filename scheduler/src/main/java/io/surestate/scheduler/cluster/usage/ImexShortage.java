@@ -10,6 +10,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobChannels;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NamedChannels;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collections;
 import java.util.Map;
@@ -58,7 +59,19 @@ public final class ImexShortage {
             filterAtRevision = state.revision();
             filter = exhausted(state);
         }
-        return filter;
+        return NamedChannels.isMember(job) ? filter.flatMap(all -> forMember(state, job, all)) : filter;
+    }
+
+    /** A named channel needs no free number where it has one. */
+    private static Optional<ImexFilter> forMember(ClusterState state, Job job, ImexFilter all) {
+        if (!ChannelFilters.forStart(state, job).choosesDomain()) {
+            return Optional.empty();
+        }
+        Set<String> lacking = new TreeSet<>(all.domains().values());
+        lacking.removeIf(domain -> NamedChannels.number(state, job, domain).isPresent());
+        SortedMap<String, String> domains = new TreeMap<>(all.domains());
+        domains.values().retainAll(lacking);
+        return domains.isEmpty() ? Optional.empty() : Optional.of(new ImexFilter(domains));
     }
 
     /** Returns the scope without the nodes that are short of channels. */
@@ -72,6 +85,9 @@ public final class ImexShortage {
     public NodeScope narrowForGrowth(ClusterState state, JobEntry entry, NodeScope scope) {
         if (!ImexChannels.areNeededBy(entry.job().getSpec())) {
             return scope;
+        }
+        if (NamedChannels.isMember(entry.job())) {
+            return narrow(state, entry.job(), scope);
         }
         JobChannels used = JobChannels.of(state, entry);
         Map<String, String> exhausted =
@@ -94,14 +110,23 @@ public final class ImexShortage {
     }
 
     /**
-     * Returns whether a plan must end with this gang. It may take the last channel of a domain, and the ledger would
-     * then refuse the next gang.
+     * Returns whether a plan must end with this gang. It may take the last channel of a domain, or choose the domain of a
+     * named channel, and the ledger would then refuse the next gang.
      *
      * @param gangs the number of gangs in the plan, including this one
      */
     public boolean endsPlan(ClusterState state, GangPlacement last, int gangs) {
-        return !fewestChannels.isEmpty()
-                && state.job(last.getJobUid())
+        return !fewestChannels.isEmpty() && (choosesDomain(state, last) || mayTakeLastChannel(state, last, gangs));
+    }
+
+    private static boolean choosesDomain(ClusterState state, GangPlacement gang) {
+        return state.job(gang.getJobUid())
+                .filter(entry -> ChannelFilters.forStart(state, entry.job()).choosesDomain())
+                .isPresent();
+    }
+
+    private boolean mayTakeLastChannel(ClusterState state, GangPlacement last, int gangs) {
+        return state.job(last.getJobUid())
                         .filter(entry -> ImexChannels.areNeededBy(entry.job().getSpec()))
                         .isPresent()
                 && last.getPlacementsList().stream()

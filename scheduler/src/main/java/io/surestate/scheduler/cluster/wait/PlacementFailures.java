@@ -25,6 +25,7 @@ import io.surestate.scheduler.cluster.reason.UnitsReason;
 import io.surestate.scheduler.cluster.usage.EligibleNodes;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.filter.ImexFilter;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.filter.OversizedNodesFilter;
 import io.surestate.scheduler.filter.ReservationFilter;
@@ -117,10 +118,18 @@ final class PlacementFailures {
                 closed.stream().filter(window -> isBlamed(window, found.code())).toList();
         return Optional.of(
                 found.fragmentation().map(kind -> kind.describe() + "; ").orElse("")
+                        + channelReason(entry.requests().key.channel(), found.code())
                         + reason(entry, scope, blamed, found.shortage())
                         + (blamed.isEmpty() && !closed.isEmpty()
                                 ? "; besides, " + new ReservationFilter(closed).reason()
                                 : ""));
+    }
+
+    /** A named channel that has no domain yet excludes few nodes, so it is mentioned only if it is to blame. */
+    private static String channelReason(NamedChannelFilter filter, WaitReason code) {
+        return !filter.domain().isEmpty() || code.getCode() == WaitCode.WAIT_CODE_NAMED_CHANNEL
+                ? filter.reason() + "; on the other nodes, "
+                : "";
     }
 
     /** Returns what keeps a running gang from reclaiming at this timestamp, or an empty text. */

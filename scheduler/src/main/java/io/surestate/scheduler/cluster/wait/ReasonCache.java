@@ -5,6 +5,7 @@ import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -39,7 +40,12 @@ public final class ReasonCache {
 
     /** Tenants with equal requests share a reason, since their quotas have no part in it. */
     private record Request(
-            JobSpec needs, List<String> hungPaths, String exclusiveFor, SearchFailure failure, boolean needsChannel) {
+            JobSpec needs,
+            List<String> hungPaths,
+            String exclusiveFor,
+            SearchFailure failure,
+            boolean needsChannel,
+            NamedChannelFilter channel) {
         static Request of(PendingJobs.Entry entry, SearchFailure failure) {
             RequestClass.Key key = entry.requests().key;
             return new Request(
@@ -47,7 +53,8 @@ public final class ReasonCache {
                     key.hungPaths(),
                     entry.requests().exclusive ? key.tenant() + " " + key.qos() : "",
                     failure,
-                    ImexChannels.areNeededBy(entry.job().getSpec()));
+                    ImexChannels.areNeededBy(entry.job().getSpec()),
+                    key.channel());
         }
     }
 

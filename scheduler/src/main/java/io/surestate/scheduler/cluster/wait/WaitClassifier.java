@@ -62,6 +62,10 @@ final class WaitClassifier {
         if (!hung.isEmpty() && waitsForFileSystem(job, gang, closed)) {
             return WaitReasons.of(WaitCode.WAIT_CODE_FILE_SYSTEM, hung.get(0));
         }
+        String channel = job.requests().key.channel().channel();
+        if (!channel.isEmpty() && waitsForChannel(job, gang, closed)) {
+            return WaitReasons.of(WaitCode.WAIT_CODE_NAMED_CHANNEL, channel);
+        }
         refreshImpaired();
         if (impaired && !planner.probeUsableHardware(job)) {
             return WaitReasons.of(
@@ -76,8 +80,14 @@ final class WaitClassifier {
 
     /** Returns whether the nodes that reach its paths could never hold the job, or it would fit now on the others. */
     private boolean waitsForFileSystem(PendingJobs.Entry job, PendingGang gang, List<Window> closed) {
-        return !planner.probeUsableHardware(job)
+        return (!planner.probeUsableHardware(job) && !planner.isTooLargeForChannel(job))
                 || (!probeOutside(gang, closed) && probeOutside(gang.ignoringHungPaths(), closed));
+    }
+
+    /** Returns whether the nodes that its named IMEX channel allows could never hold the job, or it would fit now only on the others. */
+    private boolean waitsForChannel(PendingJobs.Entry job, PendingGang gang, List<Window> closed) {
+        return planner.isTooLargeForChannel(job)
+                || (!probeOutside(gang, List.of()) && probeOutside(gang.ignoringChannel(), closed));
     }
 
     /** Finds out, once for each inventory, whether any registered node or device is out of service. */
@@ -93,8 +103,9 @@ final class WaitClassifier {
     }
 
     private Optional<WaitReason> filtered(PendingGang gang, List<Window> closed) {
-        PendingGang anywhere =
-                gang.avoiding(AvoidedNodes.NONE.withOversized(gang.avoided().oversized()));
+        PendingGang anywhere = gang.avoiding(AvoidedNodes.NONE
+                .withOversized(gang.avoided().oversized())
+                .withChannel(gang.avoided().channel()));
         boolean avoids = !gang.avoided().excluded().isEmpty();
         if ((closed.isEmpty() && !avoids) || !probeOutside(anywhere, List.of())) {
             return Optional.empty();

@@ -93,6 +93,7 @@ public final class JobAdmission {
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP);
         }
         PoolNames.admit(spec);
+        ChannelAdmission.admit(spec);
         spec.getGroupsBuilderList().forEach(StagingAdmission::admit);
         if (request.hasTimeLimitSignal()) {
             spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));

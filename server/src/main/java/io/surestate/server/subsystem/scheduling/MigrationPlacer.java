@@ -17,6 +17,7 @@ import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
@@ -89,6 +90,12 @@ final class MigrationPlacer {
     }
 
     private String misfit(Claimant claimant, NodeScope scope) {
+        NamedChannelFilter named = claimant.gang().avoided().channel();
+        if (named.ifActive().isPresent()
+                && scheduler.probe(claimant.gang(), scope).isEmpty()
+                && !scheduler.probe(claimant.gang().ignoringChannel(), scope).isEmpty()) {
+            return named.reason();
+        }
         boolean lacksChannel = !scheduler.probe(claimant.gang(), NodeScope.ALL).isEmpty()
                 && scheduler
                         .probe(

@@ -27,6 +27,7 @@ import io.surestate.api.v1.Topology;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -100,6 +101,32 @@ class JobAdmissionTest {
         assertThat(admitted.getSpec().getScheduler()).isEqualTo("default");
         assertThat(admitted.getSpec().getRetry().getMaxAttempts()).isEqualTo(1);
         assertThat(admitted.getSpec().getRetry().getBackoffMillis()).isEqualTo(1_000);
+    }
+
+    private static Job member(Consumer<JobSpec.Builder> change) {
+        return spec(spec -> {
+            spec.setImexChannel("kv")
+                    .getGroupsBuilder(0)
+                    .getResourcesBuilder()
+                    .addDevicesBuilder()
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setCount(1);
+            change.accept(spec);
+        });
+    }
+
+    @Test
+    void aNamedChannelNeedsGpusOfOneNvlinkDomainAndItsLevel() {
+        Job admitted = JobAdmission.admit(member(spec -> {}), "default", "anonymous");
+        assertThat(admitted.getSpec().getTopology().getWithin()).isEqualTo("nvlink");
+        assertThat(JobAdmission.admit(admitted, "default", "anonymous")).isEqualTo(admitted);
+        assertThat(JobLevels.neededBy(admitted.getSpec())).isEqualTo(FeatureLevels.NAMED_CHANNELS);
+        expectInvalid(spec(spec -> spec.setImexChannel("kv")), "imexChannel");
+        expectInvalid(member(spec -> spec.addRegions("any")), "imexChannel");
+        expectInvalid(member(spec -> spec.getTopologyBuilder().setWithin("row")), "topology.within");
+        badNames()
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> expectInvalid(member(spec -> spec.setImexChannel(name)), "imexChannel"));
     }
 
     private static Job exitCodes(List<Integer> failJob, List<Integer> ignore) {
