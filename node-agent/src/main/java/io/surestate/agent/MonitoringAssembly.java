@@ -11,6 +11,7 @@ import io.surestate.agent.device.NvlinkWatch;
 import io.surestate.agent.device.PluginSource;
 import io.surestate.agent.device.VendorSources;
 import io.surestate.agent.device.XidLog;
+import io.surestate.agent.discovery.GpuMemoryNodes;
 import io.surestate.agent.discovery.SysfsDevices;
 import io.surestate.agent.files.FileSystemStage;
 import io.surestate.agent.handover.CleanGpus;
@@ -44,9 +45,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wires what watches a real node: its devices, its conditions, its telemetry and its metrics endpoint. */
 final class MonitoringAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(MonitoringAssembly.class);
     private static final long DISK_BYTES_MIN = 16L << 20;
     private static final long TELEMETRY_MILLIS = 5_000;
     private static final long NVLINK_POLL_MILLIS = 30_000;
@@ -135,6 +139,11 @@ final class MonitoringAssembly {
             String bytes = diskSpace.shortage();
             return bytes.isEmpty() ? inodes.shortage() : bytes;
         });
+        if (new GpuMemoryNodes(AgentContext.PROC, agent.sysfs()).exist()) {
+            LOG.warn(
+                    "The memory of the GPUs is in NUMA nodes, which the page cache can fill. Load the nvidia module with"
+                            + " NVreg_CoherentGPUMemoryMode=driver");
+        }
         XidLog xids = new XidLog(agent.program("dmesg"));
         agent.threads()
                 .repeat("kernel-log", () -> devices.setFaults(xids.faults(spec())), AgentLimits.DEVICE_LOOK_MILLIS);

@@ -13,6 +13,9 @@ public final class Names {
     /** The node condition for a full disk; such a node is unschedulable. */
     public static final String DISK_CONDITION = "disk";
 
+    /** The name of a vendor's tool follows this in the condition of a node whose GPUs work with fewer links than they should have. */
+    public static final String INACTIVE_LINKS_PREFIX = "inactive-links/";
+
     /** The node condition for jobs that keep failing at start; such a node is used last. */
     public static final String START_FAILURES_CONDITION = "start-failures";
 

@@ -1,19 +1,20 @@
 package io.surestate.cli.nodetest;
 
+import io.surestate.api.Names;
 import io.surestate.api.Supernodes;
 import io.surestate.api.v1.NodeCondition;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Warns of what leaves a node's GPUs usable, but slows the jobs on them. Pure. */
+/** Finds what leaves a node's GPUs usable, but slows the jobs on them. Missing links fail the test, and the rest are warnings. Pure. */
 final class LinkChecks {
     private LinkChecks() {}
 
     static List<Comparison> of(TestedNode node, ProbeOutput output) {
-        List<Comparison> warnings = new ArrayList<>();
+        List<Comparison> findings = new ArrayList<>();
         if (!Supernodes.nvlinkDomain(node.node().getSpec()).isEmpty()
                 && output.value("mnnvl").filter("0"::equals).isPresent()) {
-            warnings.add(Comparison.warning(
+            findings.add(Comparison.warning(
                     "multi-node nvlink",
                     "a domain",
                     "none",
@@ -22,9 +23,16 @@ final class LinkChecks {
         }
         node.node().getStatus().getConditionsList().stream()
                 .filter(LinkChecks::slowsJobs)
-                .forEach(condition -> warnings.add(
+                .forEach(condition -> findings.add(
                         Comparison.warning(condition.getName(), "full speed", "less", TestedNode.describe(condition))));
-        return warnings;
+        node.node().getStatus().getConditionsList().stream()
+                .filter(condition -> condition.getName().startsWith(Names.INACTIVE_LINKS_PREFIX))
+                .forEach(condition -> findings.add(new Comparison(
+                        "nvlinks",
+                        "all links",
+                        "fewer",
+                        List.of(TestedNode.describe(condition) + " Reset the GPU, or check its links."))));
+        return findings;
     }
 
     private static boolean slowsJobs(NodeCondition condition) {

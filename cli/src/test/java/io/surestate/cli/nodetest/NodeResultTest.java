@@ -187,6 +187,18 @@ class NodeResultTest {
     }
 
     @Test
+    void aNodeThatLacksLinksFails() {
+        node.getStatusBuilder()
+                .addConditionsBuilder()
+                .setName("inactive-links/nvidia-smi")
+                .setReason("device 2: it has only 9 of its 18 NVLinks");
+
+        assertThat(NodeResult.text(List.of(result(HEALTHY))))
+                .containsPattern("nvlinks .* FAILED")
+                .contains("9 of its 18", "0 of 1 node passed");
+    }
+
+    @Test
     void aDegradedNodePassesWithAWarning() {
         node.getStatusBuilder()
                 .addConditionsBuilder()

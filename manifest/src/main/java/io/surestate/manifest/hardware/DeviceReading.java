@@ -46,12 +46,6 @@ public record DeviceReading(
         return new DeviceReading(fault, telemetry, fabric, chip, warning.isEmpty() ? other : warning, memory);
     }
 
-    /** Returns the reading with this warning before the one that it has. */
-    public DeviceReading withWarning(String other) {
-        return new DeviceReading(
-                fault, telemetry, fabric, chip, warning.isEmpty() ? other : other + ", and " + warning, memory);
-    }
-
     public DeviceReading with(GpuFabric other) {
         return new DeviceReading(fault, telemetry, other, chip, warning, memory);
     }

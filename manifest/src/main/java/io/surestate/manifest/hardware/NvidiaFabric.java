@@ -100,7 +100,8 @@ final class NvidiaFabric {
                 "",
                 Stream.of("summary", "bandwidth")
                         .anyMatch(field -> !NvidiaHealth.value(gpu, "fabric", "health", field)
-                                .isEmpty()));
+                                .isEmpty()),
+                "");
         for (Rule rule : RULES) {
             Optional<String> detail = rule.field().of(gpu);
             if (detail.isPresent()) {

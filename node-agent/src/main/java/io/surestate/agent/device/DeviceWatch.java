@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +98,8 @@ public final class DeviceWatch {
             }
             problems.forEach((condition, reason) -> conditions.observed(condition.conditionName(), reason));
             conditions.observed("discovery/" + source.name(), taken(source, finding));
-            conditions.observed("degraded/" + source.name(), warnings(source.name(), finding));
+            DeviceWarnings.of(source.name(), inventory(source.name()).readings())
+                    .forEach(conditions::observed);
             snapshot = compose();
             List<DeviceReading> readings = inventories.values().stream()
                     .flatMap(inventory -> inventory.readings().stream())
@@ -160,23 +160,6 @@ public final class DeviceWatch {
     public synchronized void setImexChannels(UnaryOperator<NodeSpec> offered) {
         imexChannels = offered;
         snapshot = compose();
-    }
-
-    /** Names the devices that work but may be slow, by their numbers in the ledger. */
-    private String warnings(String source, DeviceSource.Finding finding) {
-        if (!(finding instanceof DeviceSource.Found found)) {
-            return "";
-        }
-        Map<String, Integer> numbers = inventory(source).part().getDevicesList().stream()
-                .collect(Collectors.toMap(Device::getHardwareId, Device::getOrdinal, Math::min));
-        return found.readings().stream()
-                .filter(reading ->
-                        reading.fault().isEmpty() && !reading.warning().isEmpty())
-                .map(reading -> "device "
-                        + numbers.getOrDefault(
-                                found.part().getDevices(reading.ordinal()).getHardwareId(), reading.ordinal())
-                        + ": " + reading.warning())
-                .collect(Collectors.joining("; "));
     }
 
     /** Runs before the finding is published, so that a device is never offered without its conditions. */

@@ -65,11 +65,9 @@ public final class InactiveLinks {
         GpuFabric fabric = reading.fabric();
         String detail =
                 active == 0 ? "has no active NVLink" : "has only " + active + " of its " + expected + " NVLinks";
-        if (fabric.state() == FabricState.NONE) {
-            return reading.withWarning("it " + detail);
-        }
-        return fabric.rated() && active > 0
-                ? reading.with(fabric.in(FabricState.DEGRADED, "it " + detail)).withWarning("it " + detail)
-                : reading.with(fabric.in(FabricState.FAILED, detail + "; reset the GPU, or check the NVLink switches"));
+        return reading.with(
+                fabric.state() == FabricState.NONE || (fabric.rated() && active > 0)
+                        ? fabric.lacking("it " + detail)
+                        : fabric.in(FabricState.FAILED, detail + "; reset the GPU, or check the NVLink switches"));
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.agent.fake;
 
 import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.agent.device.DeviceWarnings;
 import io.surestate.agent.device.InactiveLinks;
 import io.surestate.agent.handover.GpuMemoryStage;
 import io.surestate.api.DeviceCondition;
@@ -19,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Gives a simulated NVL72 tray the state that a {@link TrayFile} describes. The parser and the state machine are those of a real node,
@@ -71,12 +71,7 @@ public final class SimulatedTray {
         DeviceCondition closed =
                 fabric.state() == FabricState.BOOTING ? DeviceCondition.NVIDIA_DRIVER : DeviceCondition.NVLINK_FABRIC;
         conditions.put(closed.conditionName(), fabric.problem());
-        conditions.put(
-                "degraded/nvidia-smi",
-                readings.stream()
-                        .filter(gpu -> gpu.fault().isEmpty() && !gpu.warning().isEmpty())
-                        .map(gpu -> "device " + gpu.ordinal() + ": " + gpu.warning())
-                        .collect(Collectors.joining("; ")));
+        conditions.putAll(DeviceWarnings.of("nvidia-smi", readings));
         snapshot = compose(readings, conditions);
     }
 

@@ -213,7 +213,7 @@ class TrayFabricTest {
 
         List<Link> left = tray.poll(NvlinkPolling.POLLS_BETWEEN_READINGS).spec().getLinksList();
         assertThat(tray.conditions())
-                .isEqualTo(Map.of("degraded/nvidia-smi", "device 0: it has only 9 of its 18 NVLinks"));
+                .isEqualTo(Map.of("inactive-links/nvidia-smi", "device 0: it has only 9 of its 18 NVLinks"));
         assertThat(left.get(0).getBitsPerSecond()).isEqualTo(whole.get(0).getBitsPerSecond() / 2);
         assertThat(left.get(5)).isEqualTo(whole.get(5));
 
@@ -224,15 +224,15 @@ class TrayFabricTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', emptyValue = "", textBlock = """
-            NVIDIA GB200          | rack   | 16 16 16 16 | 16 16 16 16 | degraded/nvidia-smi
+            NVIDIA GB200          | rack   | 16 16 16 16 | 16 16 16 16 | inactive-links/nvidia-smi
             NVIDIA GB200          | rack   | 18 18 0 18  | 18 18 0 18  | nvlink-fabric
             NVIDIA H100 80GB HBM3 | switch | 18 18 9 18  | 18 18 9 18  | nvlink-fabric
             NVIDIA H100 80GB HBM3 | switch | 18 18 18 18 | 14 14 14 14 | nvlink-fabric
             NVIDIA H100 80GB HBM3 | switch | 0 0 0 0     | 0 0 0 0     | ''
             NVIDIA H800           | switch | 8 8 8 8     | 8 8 8 8     | ''
-            NVIDIA A100-SXM4-80GB | direct | 12 0 12 12  | 12 0 12 12  | degraded/nvidia-smi
+            NVIDIA A100-SXM4-80GB | direct | 12 0 12 12  | 12 0 12 12  | inactive-links/nvidia-smi
             NVIDIA H100 PCIe      | direct | 12 12 0 0   | 12 12 0 0   | ''
-            NVIDIA H100 PCIe      | direct | 12 12 0 0   | 8 8 0 0     | degraded/nvidia-smi
+            NVIDIA H100 PCIe      | direct | 12 12 0 0   | 8 8 0 0     | inactive-links/nvidia-smi
             NVIDIA H100 PCIe      | direct | 0 0 0 0     | 12 12 0 0   | ''
             """)
     void onlyLinksThatAGpuShouldHaveAreMissed(
@@ -251,7 +251,7 @@ class TrayFabricTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9, 18, degraded/nvidia-smi", "0, 18, nvlink-fabric", "0, 0, nvlink-fabric"})
+    @CsvSource({"9, 18, inactive-links/nvidia-smi", "0, 18, nvlink-fabric", "0, 0, nvlink-fabric"})
     void linksAreAlsoMissedIfTheToolOmitsThemAndPrintsNoSummary(int first, int others, String condition) {
         tray.omitsInactiveLinks = true;
         tray.set(registered(7, "<bandwidth>Full</bandwidth>"));
