@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Says which IMEX channels are taken. A channel is part of each GPU allocation of its job in a {@linkplain #scope scope}, so
@@ -173,18 +172,20 @@ public final class ImexChannels {
                 }
             }
         }
+        Map<String, List<Allocation>> members = new TreeMap<>();
         holders.values().stream()
                 .flatMap(List::stream)
                 .filter(holder -> !holder.getImexChannel().getName().isEmpty())
-                .collect(Collectors.groupingBy(
-                        ImexChannels::ownerOf, TreeMap::new, Collectors.toCollection(LinkedHashSet::new)))
-                .forEach((owner, all) -> {
-                    Allocation any = all.iterator().next();
-                    if (!all.equals(new LinkedHashSet<>(state.imexMembers(
-                            any.getTenant(), any.getImexChannel().getName())))) {
-                        found.add("index of the IMEX channel " + owner);
-                    }
-                });
+                .forEach(holder -> members.computeIfAbsent(ownerOf(holder), first -> new ArrayList<>())
+                        .add(holder));
+        members.forEach((owner, all) -> {
+            Allocation any = all.get(0);
+            List<Allocation> indexed =
+                    state.imexMembers(any.getTenant(), any.getImexChannel().getName());
+            if (!new LinkedHashSet<>(all).equals(new LinkedHashSet<>(indexed))) {
+                found.add("index of the IMEX channel " + owner);
+            }
+        });
         holders.forEach((domain, all) -> {
             if (!new LinkedHashSet<>(all).equals(new LinkedHashSet<>(state.imexHolders(domain)))) {
                 found.add("index of the IMEX channels of " + domain);
