@@ -94,6 +94,9 @@ final class NvidiaFabric {
                             + (completed ? " with status " + status + "; " : "; if this lasts, ") + CHECK_MANAGER);
         }
         String domain = domain(gpu);
+        if (isUnreadable(gpu, domain)) {
+            return GpuFabric.NONE.in(FabricState.FAILED, "has a registration that cannot be read; run nvidia-smi -q");
+        }
         GpuFabric registered = new GpuFabric(
                 completed || !domain.isEmpty() ? FabricState.HEALTHY : FabricState.NONE,
                 domain,
@@ -109,6 +112,17 @@ final class NvidiaFabric {
             }
         }
         return registered;
+    }
+
+    /** Such a GPU must not pass for one without a fabric, since its tray would leave its domain. */
+    private static boolean isUnreadable(XmlElement gpu, String domain) {
+        String cluster = NvidiaSmiXml.uuid(gpu, "fabric", "clusterUuid");
+        return Stream.of("state", "clusterUuid")
+                        .anyMatch(field -> gpu.textAt("fabric", field).matches("(?i).*(Unknown Error|ERR!).*"))
+                || (domain.isEmpty()
+                        && !cluster.isEmpty()
+                        && !cluster.equals(NO_CLUSTER)
+                        && !gpu.textAt("fabric", "cliqueId").isEmpty());
     }
 
     /** A cluster UUID of zeros is that of a machine alone. */

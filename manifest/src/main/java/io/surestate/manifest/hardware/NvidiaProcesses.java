@@ -41,8 +41,14 @@ final class NvidiaProcesses {
         }
     }
 
-    /** Returns the memory of a GPU, or of one of its MIG instances. */
-    DeviceMemory memory(XmlElement gpu, XmlElement device) {
+    /** Adds the memory of a GPU or of one of its MIG instances to its reading, unless the tool prints no amount for it. */
+    DeviceReading addTo(DeviceReading reading, XmlElement gpu, XmlElement device) {
+        return device.textAt("fb_memory_usage", "used").matches("\\d{1,12} ?MiB")
+                ? reading.with(memory(gpu, device))
+                : reading;
+    }
+
+    private DeviceMemory memory(XmlElement gpu, XmlElement device) {
         long used = TelemetryValues.amount(device.textAt("fb_memory_usage", "used")) * BYTES_PER_MIB;
         String instance = device.textAt("gpu_instance_id");
         return new DeviceMemory(

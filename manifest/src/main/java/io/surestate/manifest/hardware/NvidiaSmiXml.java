@@ -50,9 +50,9 @@ public final class NvidiaSmiXml implements HardwareReader {
             DeviceReading readings = NvidiaHealth.of(gpu, i);
             String fault = log.faults().getOrDefault(device.getPciAddress(), unreadable.orElse(readings.fault()));
             GpuFabric fabric = NvidiaFabric.of(gpu);
-            builder.reading(new DeviceReading(fault, readings.telemetry())
+            builder.reading(processes
+                    .addTo(new DeviceReading(fault, readings.telemetry()), gpu, gpu)
                     .with(fabric)
-                    .with(processes.memory(gpu, gpu))
                     .orWarning(NvidiaStates.warning(gpu, gpus).orElse(""))
                     .orWarning(fabric.state() == FabricState.DEGRADED ? fabric.detail() : ""));
             if (!fault.isEmpty()) {
@@ -143,8 +143,8 @@ public final class NvidiaSmiXml implements HardwareReader {
                     .setMemoryBytes(memory)
                     .setParentPlusOne(parent + 1)
                     .setPartition(profile(gpu, instance, gigabytes(memory, whole.getMemoryBytes())));
-            builder.reading(NvidiaHealth.ofInstance(instance, builder.spec().getDevicesCount() - 1)
-                    .with(processes.memory(gpu, instance)));
+            builder.reading(processes.addTo(
+                    NvidiaHealth.ofInstance(instance, builder.spec().getDevicesCount() - 1), gpu, instance));
             builder.note("the file names no MIG profiles: they are worked out from multiprocessors and memory");
         }
     }

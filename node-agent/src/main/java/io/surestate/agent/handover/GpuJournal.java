@@ -3,8 +3,10 @@ package io.surestate.agent.handover;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GpuJournal {
     private static final Logger LOG = LoggerFactory.getLogger(GpuJournal.class);
-    private static final Pattern LINE = Pattern.compile("(\\d{1,4}) (\\d{1,18}) (\\S*)");
+    private static final Pattern LINE = Pattern.compile("(\\d{1,4}) (-1|\\d{1,18}) (\\S*)");
 
     /** Describes a GPU with the job that last had it, and with the memory for which it is withheld, if it is. */
     record Entry(int ordinal, long leftBytes, String jobUid) {}
@@ -30,15 +32,25 @@ final class GpuJournal {
         this.file = file;
     }
 
-    /** Skips damaged lines. */
-    List<Entry> read() throws IOException {
-        written = (Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.<String>of())
-                .stream()
-                        .map(LINE::matcher)
-                        .filter(Matcher::matches)
-                        .map(line -> new Entry(
-                                Integer.parseInt(line.group(1)), Long.parseLong(line.group(2)), line.group(3)))
-                        .toList();
+    /** A damaged file must not keep the agent from starting. */
+    List<Entry> read() {
+        List<Entry> entries = new ArrayList<>();
+        try {
+            for (String text : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+                Matcher line = LINE.matcher(text);
+                if (line.matches()) {
+                    entries.add(
+                            new Entry(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2)), line.group(3)));
+                } else {
+                    LOG.warn("Skipping a damaged line of {}, so a GPU may be handed on unchecked", file);
+                }
+            }
+        } catch (NoSuchFileException first) {
+            return written;
+        } catch (IOException e) {
+            LOG.warn("Cannot read {}, so GPUs may be handed on unchecked: {}", file, e.toString());
+        }
+        written = List.copyOf(entries);
         return written;
     }
 

@@ -10,7 +10,6 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.EndCode;
 import io.surestate.manifest.hardware.DeviceMemory;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -20,9 +19,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a GPU again when its last task has ended, and withholds it while memory is left there. The task's final report waits for that
+ * Reads a GPU again when its last task has ended, and withholds it until a reading shows that no memory is left there. The task's final report waits for that
  * reading, so the servers never see such a GPU as free. Only the agent thread uses the stage.
  */
 public final class GpuMemoryStage implements TaskStage {
@@ -30,10 +30,12 @@ public final class GpuMemoryStage implements TaskStage {
     static final long GRACE_MILLIS = 10_000;
 
     private static final long READ_AGAIN_MILLIS = 1_000;
+    /** This stands for the memory that is left while no reading has succeeded. */
+    private static final long UNKNOWN = -1;
 
     /** Gives access to the node's GPUs, by ordinal, without blocking. */
     public interface Gpus {
-        /** Returns the newest readings, or none if the tool has failed. */
+        /** Returns the newest readings, without the GPUs that the tool has failed to read. */
         Map<Integer, DeviceMemory> memory();
 
         /** Begins a reading. */
@@ -48,7 +50,7 @@ public final class GpuMemoryStage implements TaskStage {
         private final boolean checked;
         private final Set<String> holders = new HashSet<>();
         private String jobUid = "";
-        private long idleSinceMillis = Long.MIN_VALUE / 2;
+        private long idleSinceMillis;
         private boolean readSinceIdle;
         private long leftBytes;
 
@@ -84,7 +86,7 @@ public final class GpuMemoryStage implements TaskStage {
     }
 
     @Override
-    public List<RecoveredTask> recover(List<KnownTask> launched) throws IOException {
+    public List<RecoveredTask> recover(List<KnownTask> launched) {
         for (GpuJournal.Entry entry : journal.read()) {
             Gpu gpu = new Gpu(true);
             gpu.jobUid = entry.jobUid();
@@ -106,7 +108,6 @@ public final class GpuMemoryStage implements TaskStage {
         }
         for (Gpu gpu : followed(task)) {
             gpu.holders.add(task.getAllocation().getId());
-            gpu.jobUid = task.getAllocation().getTask().getJobUid();
             idleAtReading.remove(gpu);
         }
         publish();
@@ -128,6 +129,10 @@ public final class GpuMemoryStage implements TaskStage {
 
     @Override
     public void poll(long nowMillis) {
+        if (this.nowMillis == 0) {
+            // A recovered GPU may belong to a task that has yet to be prepared again.
+            gpus.values().forEach(gpu -> gpu.idleSinceMillis = nowMillis);
+        }
         this.nowMillis = nowMillis;
         if (gpus.isEmpty()) {
             return;
@@ -137,7 +142,7 @@ public final class GpuMemoryStage implements TaskStage {
             idleAtReading.clear();
         }
         Map<Integer, DeviceMemory> memory = node.memory();
-        gpus.entrySet().removeIf(gpu -> isClean(gpu.getValue(), gpu.getKey(), memory));
+        gpus.entrySet().removeIf(gpu -> isClean(gpu.getValue(), memory.get(gpu.getKey())));
         publish();
         if (reading.isDone() && gpus.values().stream().anyMatch(this::needsReading)) {
             gpus.values().stream().filter(gpu -> gpu.holders.isEmpty()).forEach(idleAtReading::add);
@@ -146,14 +151,16 @@ public final class GpuMemoryStage implements TaskStage {
         }
     }
 
-    /** Also withholds a GPU whose grace period is over. */
-    private boolean isClean(Gpu gpu, int ordinal, Map<Integer, DeviceMemory> memory) {
-        if (!gpu.holders.isEmpty() || !gpu.readSinceIdle || (gpu.checked && memory.isEmpty())) {
+    /** Also withholds a GPU whose grace period is over, or that the tool has failed to read. */
+    private boolean isClean(Gpu gpu, @Nullable DeviceMemory memory) {
+        if (!gpu.holders.isEmpty()) {
             return false;
         }
-        DeviceMemory after = memory.get(ordinal);
-        long left = gpu.checked && after != null ? policy.leftBytes(after) : 0;
-        if (gpu.leftBytes == 0 && !isInGrace(gpu)) {
+        if (!gpu.checked) {
+            return gpu.readSinceIdle;
+        }
+        long left = gpu.readSinceIdle && memory != null ? policy.leftBytes(memory) : UNKNOWN;
+        if (gpu.leftBytes <= 0 && (!isInGrace(gpu) || (gpu.readSinceIdle && left == UNKNOWN))) {
             gpu.leftBytes = left;
         }
         return left == 0;
@@ -174,14 +181,13 @@ public final class GpuMemoryStage implements TaskStage {
         boolean waits = false;
         for (Gpu gpu : followed(ended.desired())) {
             if (gpu.holders.remove(ended.allocationId())) {
+                gpu.jobUid = gpu.leftBytes == 0
+                        ? ended.desired().getAllocation().getTask().getJobUid()
+                        : gpu.jobUid;
                 gpu.idleSinceMillis = nowMillis;
                 gpu.readSinceIdle = false;
             }
-            // If the tool has failed, the node's condition keeps tasks away.
-            waits |= gpu.holders.isEmpty()
-                    && isInGrace(gpu)
-                    && !(gpu.readSinceIdle
-                            && (gpu.leftBytes > 0 || node.memory().isEmpty()));
+            waits |= gpu.holders.isEmpty() && isInGrace(gpu) && gpu.leftBytes == 0;
         }
         return waits ? new Release.Waiting("its GPU memory to be free") : Release.done(ended);
     }
@@ -189,7 +195,7 @@ public final class GpuMemoryStage implements TaskStage {
     private void publish() {
         Map<Integer, String> reasons = new TreeMap<>();
         gpus.forEach((ordinal, gpu) -> {
-            if (gpu.leftBytes > 0) {
+            if (gpu.leftBytes != 0) {
                 reasons.put(ordinal, reason("job " + gpu.jobUid, gpu.leftBytes));
             }
         });
@@ -205,7 +211,9 @@ public final class GpuMemoryStage implements TaskStage {
 
     /** Returns why a GPU is withheld, with the remedy. */
     public static String reason(String job, long leftBytes) {
-        return job + " has left " + (leftBytes >> 20) + " MiB of its memory taken; it returns once that is free;"
-                + " end the job's processes on all its nodes, or reset the GPU";
+        return leftBytes == UNKNOWN
+                ? "nvidia-smi has not shown whether its memory is free since " + job + " ended"
+                : (leftBytes >> 20) + " MiB of its memory were still taken after " + job
+                        + "; to free them, end the job's processes on all its nodes, or reset the GPU";
     }
 }

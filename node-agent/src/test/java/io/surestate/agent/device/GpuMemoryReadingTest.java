@@ -65,12 +65,14 @@ class GpuMemoryReadingTest {
     @Test
     void onlyAnActiveDisplayOrWindowsMakesADesktop() {
         StandInTray tray = new StandInTray(root);
-        tray.xml[0] = "<display_attached>Yes</display_attached><display_active>Disabled</display_active>";
-        tray.xml[1] = "<display_active>Enabled</display_active>";
-        tray.xml[2] = "<driver_model><current_dm>WDDM</current_dm></driver_model>";
+        tray.xml[0] = used(0) + "<display_attached>Yes</display_attached><display_active>Disabled</display_active>";
+        tray.xml[1] = used(0) + "<display_active>Enabled</display_active>";
+        tray.xml[2] = used(0) + "<driver_model><current_dm>WDDM</current_dm></driver_model>";
+        tray.xml[3] = used(-5);
         tray.poll(1);
 
         Map<Integer, DeviceMemory> memory = tray.watch().memory();
+        assertThat(memory).as("an amount that cannot be read is not 0").containsOnlyKeys(0, 1, 2);
         assertThat(memory.keySet())
                 .filteredOn(ordinal -> memory.get(ordinal).desktop())
                 .containsOnly(1, 2);

@@ -195,6 +195,17 @@ class TrayFabricTest {
         assertThat(tray.conditions().get(condition)).startsWith(reason + ": ");
     }
 
+    @ParameterizedTest
+    @CsvSource({"Completed, Unknown Error", ">7<, >-1<", CLUSTER + ", Unknown Error"})
+    void aRegistrationThatCannotBeReadClosesTheTrayInItsDomain(String field, String garbled) {
+        tray.poll(1);
+        tray.set(registered(7, HEALTHY).replace(field, garbled));
+        tray.poll(1);
+
+        assertThat(tray.conditions().get("nvlink-fabric")).contains("cannot be read");
+        assertThat(tray.domain()).isEqualTo(CLUSTER + ".7");
+    }
+
     @Test
     void aFaultyGpuIsQuarantinedAndLeavesTheOthersInService() {
         tray.poll(1);

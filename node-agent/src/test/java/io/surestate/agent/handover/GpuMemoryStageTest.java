@@ -112,7 +112,7 @@ class GpuMemoryStageTest {
 
         assertThat(end("a")).isBetween(GpuMemoryStage.GRACE_MILLIS, GpuMemoryStage.GRACE_MILLIS + 300);
         assertThat(withheld).containsOnlyKeys(0);
-        assertThat(withheld.get(0)).startsWith("job uid-a has left 102400 MiB");
+        assertThat(withheld.get(0)).startsWith("102400 MiB of its memory were still taken after job uid-a");
 
         int before = readings;
         pass(60_000);
@@ -206,18 +206,54 @@ class GpuMemoryStageTest {
     }
 
     @Test
-    void aToolThatHangsOrFailsDoesNotKeepTheAllocationAndTheGpuIsJudgedLater() throws IOException {
+    void aGpuThatTheToolFailsToReadIsWithheldUntilItIsFoundClean() throws IOException {
         startAgent(CleanGpus.AUTO);
         start(task("a", 0));
-        actual.clear();
+        actual.remove(0);
         assertThat(end("a")).isLessThanOrEqualTo(300);
+        assertThat(withheld.get(0)).contains("has not shown whether its memory is free since job uid-a");
         pass(60_000);
-        actual.put(1, IDLE);
         poll(LEFT);
-        assertThat(withheld).containsOnlyKeys(0);
+        assertThat(withheld.get(0)).contains("102400 MiB", "uid-a");
 
-        start(task("b", 1));
+        read = Map.of(1, IDLE);
+        pass(300);
+        assertThat(withheld.get(0)).contains("102400 MiB");
+        poll(IDLE);
+        assertThat(withheld).isEmpty();
+    }
+
+    @Test
+    void aToolThatHangsKeepsTheGpuButNotTheAllocation() throws IOException {
+        startAgent(CleanGpus.AUTO);
+        start(task("a", 1));
         hangs = true;
-        assertThat(end("b")).isLessThanOrEqualTo(GpuMemoryStage.GRACE_MILLIS + 300);
+
+        assertThat(end("a")).isLessThanOrEqualTo(GpuMemoryStage.GRACE_MILLIS + 300);
+        assertThat(withheld).containsOnlyKeys(1);
+    }
+
+    @Test
+    void aTaskThatWaitedWhenTheAgentRestartedFindsItsGpuInService() throws IOException {
+        startAgent(CleanGpus.AUTO);
+        runner.start(task("a", 0).build(), any -> false);
+        hangs = true;
+        startAgent(CleanGpus.AUTO);
+        pass(1_000);
+        start(task("a", 0));
+        pass(60_000);
+
+        assertThat(withheld).isEmpty();
+    }
+
+    @Test
+    void aJournalThatCannotBeUsedStopsNeitherTheAgentNorTheCheck() throws IOException {
+        Files.createDirectories(directory.resolve("journal/below"));
+        startAgent(CleanGpus.AUTO);
+        start(task("a", 0));
+        actual.put(0, LEFT);
+        end("a");
+
+        assertThat(withheld).containsOnlyKeys(0);
     }
 }

@@ -49,7 +49,8 @@ class CleanGpuTest {
                 submit(api, "next-" + round, "[ $(tail -n 1 " + used + ") = 0 ]");
                 awaitSuccess(api, "leaks-" + round);
                 assertThat(shell.run("ssctl get node n1").output())
-                        .contains("job " + api.job("leaks-" + round).getJob().getUid() + " has left 180000 MiB");
+                        .contains("180000 MiB of its memory were still taken after job "
+                                + api.job("leaks-" + round).getJob().getUid());
                 if (round.equals("b")) {
                     long epoch = api.node("n1").getNode().getStatus().getEpoch();
                     cluster.killAgent("n1");
@@ -61,7 +62,7 @@ class CleanGpuTest {
                             .hasSize(1);
                 }
                 eventually(() ->
-                        assertThat(api.job("next-" + round).getPendingReason()).contains("has left 180000 MiB"));
+                        assertThat(api.job("next-" + round).getPendingReason()).contains("180000 MiB"));
 
                 Files.writeString(used, "0\n");
                 awaitSuccess(api, "next-" + round);
