@@ -1,5 +1,6 @@
 package io.surestate.cli.node;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.HookFailures;
 import io.surestate.api.Tees;
 import io.surestate.api.v1.AttestationVerdict;
@@ -115,7 +116,12 @@ public final class NodeGet extends ClusterCommand {
                 .row(
                         "Memory free:",
                         Sizes.about(usage.getMemoryBytesFree()) + " of " + Sizes.about(usage.getMemoryBytesTotal()))
-                .row("Devices free:", usage.getDevicesFree() + " of " + usage.getDevicesTotal())
+                .row(
+                        "Devices free:",
+                        usage.getDevicesFree() + " of " + usage.getDevicesTotal()
+                                + (DeviceCondition.of(node.getStatus()).isEmpty()
+                                        ? ""
+                                        : ", but a condition keeps tasks from them"))
                 .row("Allocations:", usage.getAllocations());
         List<String> devices = NodeText.devices(node.getSpec().getDevicesList());
         devices.forEach(device -> table.row("Device:", device));

@@ -25,14 +25,20 @@ final class LinkChecks {
                 .filter(LinkChecks::slowsJobs)
                 .forEach(condition -> findings.add(
                         Comparison.warning(condition.getName(), "full speed", "less", TestedNode.describe(condition))));
-        node.node().getStatus().getConditionsList().stream()
+        findings.addAll(missing(node));
+        return findings;
+    }
+
+    /** Returns the findings of missing links, which need no job. */
+    static List<Comparison> missing(TestedNode node) {
+        return node.node().getStatus().getConditionsList().stream()
                 .filter(condition -> condition.getName().startsWith(Names.INACTIVE_LINKS_PREFIX))
-                .forEach(condition -> findings.add(new Comparison(
+                .map(condition -> new Comparison(
                         "nvlinks",
                         "all links",
                         "fewer",
-                        List.of(TestedNode.describe(condition) + " Reset the GPU, or check its links."))));
-        return findings;
+                        List.of(TestedNode.describe(condition) + " Reset the GPU, or check its links.")))
+                .toList();
     }
 
     private static boolean slowsJobs(NodeCondition condition) {

@@ -31,6 +31,7 @@ record NodeResult(String node, String job, List<Comparison> comparisons, Baselin
         if (!node.faults().isEmpty()) {
             all.add(new Comparison("devices", DeviceChecks.describe(node.offered()), "not tested", node.faults()));
         }
+        all.addAll(LinkChecks.missing(node));
         return new NodeResult(node.name(), job, all, Baseline.NOTHING);
     }
 

@@ -15,6 +15,7 @@ import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.cluster.DomainOption;
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.cluster.UnregisteredNodes;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;

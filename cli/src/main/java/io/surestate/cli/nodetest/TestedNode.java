@@ -107,7 +107,7 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
 
     private static String describe(Quarantine quarantine) {
         return "Device " + quarantine.getOrdinal() + " is quarantined: " + quarantine.getReason()
-                + ". Reset or replace it.";
+                + (quarantine.getLeftoverMemory() ? "." : ". Reset or replace it.");
     }
 
     /** Why no test can start there; empty = one can, or the node's pool starts it for one. */

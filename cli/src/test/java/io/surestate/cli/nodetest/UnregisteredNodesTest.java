@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Node;
+import io.surestate.command.cluster.UnregisteredNodes;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ class UnregisteredNodesTest {
     @ParameterizedTest
     @CsvSource({
         "GB200, a, '',  nvlink-fabric, 1",
+        "GB200, a, '',  nvidia-driver, 1",
         "GB200, a, '',  quarantine,    1",
         "GB200, a, '',  cdi,           0",
         "GB200, a, c.2, nvlink-fabric, 0",

@@ -1,5 +1,6 @@
 package io.surestate.command.cluster;
 
+import io.surestate.api.HostRanges;
 import io.surestate.api.Names;
 import io.surestate.api.Words;
 import io.surestate.api.node.DomainNames;
@@ -51,7 +52,17 @@ public final class DomainOption {
                     .println("ssctl: the domain of a pool's node is unknown until its first start, which concerns "
                             + Words.counted(unknown, "node") + "; name those that belong to this one");
         }
-        return among(all);
+        List<Node> members = among(all);
+        List<String> unregistered = UnregisteredNodes.beside(members, all).stream()
+                .map(Node::getName)
+                .toList();
+        if (!unregistered.isEmpty()) {
+            context.err()
+                    .println(
+                            "ssctl: a tray's NVLink domain is unknown until it has registered with its fabric, which concerns "
+                                    + HostRanges.of(unregistered) + "; name those that belong to this one");
+        }
+        return members;
     }
 
     /** Returns the members for a caller that has all nodes of the cluster. */

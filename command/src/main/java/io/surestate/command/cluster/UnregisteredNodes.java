@@ -1,4 +1,4 @@
-package io.surestate.cli.nodetest;
+package io.surestate.command.cluster;
 
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Supernodes;
@@ -12,11 +12,11 @@ import java.util.List;
  * Finds the nodes that may belong to an NVLink domain without saying so. A node learns its domain when its GPUs register with the
  * fabric, so one whose NVLink has never worked is in none. Pure.
  */
-final class UnregisteredNodes {
+public final class UnregisteredNodes {
     private UnregisteredNodes() {}
 
     /** Returns the faulty nodes that have a member's GPU model and its other domains, and no NVLink domain. */
-    static List<Node> beside(List<Node> members, List<Node> cluster) {
+    public static List<Node> beside(List<Node> members, List<Node> cluster) {
         List<Node> registered =
                 members.stream().filter(UnregisteredNodes::isRegistered).toList();
         return cluster.stream()
@@ -30,7 +30,9 @@ final class UnregisteredNodes {
     }
 
     private static boolean isFaulty(Node node) {
-        return DeviceCondition.of(node.getStatus()).contains(DeviceCondition.NVLINK_FABRIC)
+        List<DeviceCondition> conditions = DeviceCondition.of(node.getStatus());
+        return conditions.contains(DeviceCondition.NVLINK_FABRIC)
+                || conditions.contains(DeviceCondition.NVIDIA_DRIVER)
                 || node.getStatus().getQuarantinedCount() > 0;
     }
 
