@@ -81,6 +81,7 @@ final class JobView {
         UsageView.addTo(head, reply.getTasksList());
         head.pair("Idle for:", LiveUsages.idle(live.getUsage())).pair("Warning:", live.getWarning());
         reply.getPlacement().getViolationsList().forEach(violation -> head.row("Warning:", violation));
+        reply.getPlacement().getLinkConditionsList().forEach(condition -> head.row("Warning:", condition));
         SchedulingView.addTo(head, reply, ages);
         return head + (reply.getTasksCount() == 0 ? "" : "\n" + tasks(reply));
     }

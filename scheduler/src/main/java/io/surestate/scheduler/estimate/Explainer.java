@@ -27,6 +27,7 @@ import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.GateReason;
+import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
@@ -414,7 +415,11 @@ public final class Explainer {
         }
         ClusterState state = snapshot.state();
         if (!effects.fitsEmptyCluster(job)) {
-            return Stream.of("new hardware: it does not fit the empty cluster");
+            String fabric = NvlinkReason.of(state).describe(job.getSpec());
+            return Stream.of(
+                    fabric.isEmpty()
+                            ? "new hardware: it does not fit the empty cluster"
+                            : "a change of the NVLink fabric, or else new hardware: " + fabric);
         }
         Optional<DomainAccount.Shortage> lasting = effects.lastingShortage(job);
         if (lasting.isPresent()) {

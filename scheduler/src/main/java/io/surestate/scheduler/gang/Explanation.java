@@ -132,6 +132,9 @@ final class Explanation {
         return binding(group.topology(), ofGang)
                 .flatMap(level -> fabric.domains(level).stream()
                         .max(Comparator.comparingLong((FabricDomain domain) -> count.in(domain.nodes()))
+                                .thenComparing(
+                                        domain -> domain.nodes().without(all).size()
+                                                < domain.nodes().size())
                                 // A busy node will become free, and so explains more than one that is out of service.
                                 .thenComparingLong(domain -> nearest.inService(domain.nodes()))));
     }

@@ -70,6 +70,12 @@ public final class JobPlacements {
                     .limit(VIOLATIONS_MAX)
                     .forEach(placement::addViolations);
         }
+        if (live) {
+            NvlinkWarnings.ofChannel(state, job)
+                    .filter(split -> placement.getViolationsCount() < VIOLATIONS_MAX)
+                    .ifPresent(placement::addViolations);
+            placement.addAllLinkConditions(NvlinkWarnings.ofNodes(state, placed));
+        }
         return Optional.of(placement.build());
     }
 

@@ -7,14 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.estimate.Explainer;
+import io.surestate.scheduler.summary.JobPlacements;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +78,8 @@ class SharedChannelsTest {
         cluster.run(member("t", "second", 1, 4, HOUR));
 
         assertThat(cluster.waitReason("second")).isEqualTo("NAMED_CHANNEL kv");
-        assertThat(cluster.reason("second")).contains("imexChannel kv", "outside NVLink domain a");
+        assertThat(cluster.reason("second"))
+                .contains("imexChannel kv", "outside NVLink domain a", "the best being nvlink=a", "more on a1");
         assertThat(Explainer.explain(cluster.snapshot("second"), cluster.live("second"))
                         .getBindingConstraint())
                 .isEqualTo("imexChannel");
@@ -98,6 +103,43 @@ class SharedChannelsTest {
         cluster.pass(HOUR + 1);
 
         assertThat(channels("large")).containsExactly("b:1");
+    }
+
+    @Test
+    void theMembersOfAPartitionedRackAreWarnedAndAJobThatNeedsItWholeSaysSo() {
+        String rack = new UUID(0, 1).toString();
+        nodes(rack + ".1", 8, "a1", "a2");
+        cluster.run(member("t", "prefill", 1, 8, HOUR));
+        cluster.run(member("t", "decode", 1, 8, HOUR));
+        assertThat(placement("decode").getViolationsList()).isEmpty();
+
+        nodes(rack + ".2", 8, "a2");
+        cluster.conditions(cluster.nodesOf("decode").iterator().next(), "nvlink-fabric");
+        Job.Builder whole = job("t", "whole", 2, 8, HOUR);
+        whole.getSpecBuilder().getTopologyBuilder().setWithin("nvlink");
+        cluster.run(whole);
+
+        assertThat(placement("prefill").getViolationsList())
+                .singleElement()
+                .asString()
+                .contains("imexChannel kv");
+        assertThat(placement("prefill").getLinkConditionsList()).isEmpty();
+        assertThat(placement("decode").getLinkConditionsList())
+                .singleElement()
+                .asString()
+                .startsWith("condition nvlink-fabric on a");
+        String partitioned = "1 rack partitioned (" + rack + " into 2 cliques)";
+        assertThat(cluster.reason("whole")).contains(partitioned);
+        assertThat(Explainer.explain(cluster.snapshot("whole"), cluster.live("whole"))
+                        .getWaitsForList())
+                .containsExactly("a change of the NVLink fabric, or else new hardware: " + partitioned);
+    }
+
+    private JobPlacement placement(String name) {
+        JobEntry entry = cluster.state().job(cluster.live(name).getUid()).orElseThrow();
+        return new JobPlacements()
+                .of(cluster.state(), entry.job(), entry.tasks())
+                .orElseThrow();
     }
 
     @Test

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RackFabricTest {
     private record State(String file, String conditions, boolean takesTasks) {}
 
+    private static final long WHOLE_LINK = 7_200_000_000_000L;
     private static final State HEALTHY = new State("", "", true);
     private static final State BOOTING = new State("booting", "nvidia-driver booting", false);
     private static final State REGISTERING = new State("registering", "nvlink-fabric registering", false);
@@ -152,6 +153,35 @@ class RackFabricTest {
                 .isZero();
 
         eventually(() -> assertThat(phase("rack")).isEqualTo(JobPhase.JOB_PHASE_RUNNING));
+    }
+
+    @Test
+    void commandsForADomainNameTheTraysThatHaveYetToJoinOne() throws Exception {
+        racks.set(5, "registering");
+        racks.set(6, "booting");
+        racks.start(1);
+
+        assertThat(new UserShell(racks.layout)
+                        .run("ssctl node cordon --domain-of fake-00000")
+                        .output())
+                .contains("has registered with its fabric, which concerns fake-[00005-00006]");
+    }
+
+    @Test
+    void aJobThatNeedsAllLinksWaitsForThem() throws Exception {
+        racks.start(1);
+        change(List.of(3), tray -> new State("gpu 0 links 17", "inactive-links/nvidia-smi device", true));
+        eventually(() -> assertThat(racks.nodes().get(3).getSpec().getLinks(0).getBitsPerSecond())
+                .isLessThan(WHOLE_LINK));
+        Job.Builder job = job("linked", TRAYS, 4);
+        job.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setDeviceLinkBitsPerSecond(WHOLE_LINK);
+        racks.api.submit(job.build());
+        eventually(() -> assertThat(racks.api.job("linked").getPendingReason())
+                .contains("1 node with inactive NVLinks (fake-00003)"));
+
+        change(List.of(3), tray -> HEALTHY);
+
+        eventually(() -> assertThat(phase("linked")).isEqualTo(JobPhase.JOB_PHASE_RUNNING));
     }
 
     /** A refusal throws. */

@@ -31,8 +31,8 @@ public final class QuarantineReason {
                 .sum();
         String listed = nodes.stream()
                 .flatMap(node -> node.getStatus().getQuarantinedList().stream()
-                        .map(device ->
-                                "device " + device.getOrdinal() + " of " + node.getName() + ": " + device.getReason()))
+                        .map(device -> "device " + device.getOrdinal() + " of " + node.getName() + ": "
+                                + (device.getUntilMillis() == 0 ? "" : "on probation after: ") + device.getReason()))
                 .limit(LISTED_MAX)
                 .collect(Collectors.joining("; "));
         return count == 0

@@ -19,6 +19,7 @@ import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.ExceededBudgetReason;
 import io.surestate.scheduler.cluster.reason.Fragmentation;
+import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.cluster.reason.SliceReason;
 import io.surestate.scheduler.cluster.reason.UnitsReason;
@@ -59,6 +60,7 @@ final class PlacementFailures {
     private BackfillReservations reservations = BackfillReservations.NONE;
     private Optional<String> withheld = Optional.empty();
     private Optional<String> quarantined = Optional.empty();
+    private Optional<NvlinkReason> nvlink = Optional.empty();
     private Optional<DeviceConditionReason> unready = Optional.empty();
 
     /** Makes the following answers refer to these records. */
@@ -80,6 +82,7 @@ final class PlacementFailures {
         scopes.clear();
         withheld = Optional.empty();
         quarantined = Optional.empty();
+        nvlink = Optional.empty();
         unready = Optional.empty();
     }
 
@@ -214,6 +217,7 @@ final class PlacementFailures {
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
+        nvlink = nvlink.or(() -> Optional.of(NvlinkReason.of(tracker.state())));
         unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
         Optional<ImexFilter> imex = tracker.imex().filterFor(tracker.state(), entry.job());
         NodeScope open = imex.map(scope::with).orElse(scope);
@@ -227,6 +231,7 @@ final class PlacementFailures {
                                 misfit,
                                 ExceededBudgetReason.of(tracker.state(), entry.job(), misfit),
                                 withheld.orElseThrow(),
+                                nvlink.orElseThrow().describe(entry.job().getSpec()),
                                 QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
                                 unready.orElseThrow().describe(entry.job()))
                         .filter(text -> !text.isEmpty())

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.scheduling;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
+import io.surestate.api.Supernodes;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
@@ -15,6 +16,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
+import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.UnitsReason;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.filter.NodeFilters;
@@ -85,21 +87,24 @@ public final class Feasibility {
         }
         JobSpec requested = needs(job.getSpec());
         Optional<Refused> refusal = refusalOn(PlacementViews::empty, state, job, requested);
-        if (refusal.isEmpty()) {
-            return refusal;
+        return refusal.filter(any -> !fitsSettledFabric(state, job, requested));
+    }
+
+    private boolean fitsSettledFabric(ClusterState state, Job job, JobSpec requested) {
+        if (UnsettledFabric.hasNewTrays(state)) {
+            JobSpec relaxed = UnsettledFabric.withoutDomains(UnsettledFabric.withoutLinks(requested));
+            return refusalOn(PlacementViews::empty, state, job, relaxed).isEmpty();
         }
-        boolean mayFitLater = UnsettledFabric.hasNewTrays(state)
-                ? refusalOn(PlacementViews::empty, state, job, UnsettledFabric.withoutNvlink(requested))
-                        .isEmpty()
-                : UnsettledFabric.hasPartitionedRack(state)
-                        && refusalOn(PlacementViews::emptyInWholeRacks, state, job, requested)
-                                .isEmpty();
-        return mayFitLater ? Optional.empty() : refusal;
+        NvlinkReason fabric = NvlinkReason.of(state);
+        JobSpec relaxed = fabric.missingLinks().isEmpty() ? requested : UnsettledFabric.withoutLinks(requested);
+        return !fabric.describe(requested).isEmpty()
+                && refusalOn(PlacementViews::emptyInWholeRacks, state, job, relaxed)
+                        .isEmpty();
     }
 
     private Optional<Refused> refusalOn(
             Function<ClusterState, PlacementView> hardware, ClusterState state, Job job, JobSpec requested) {
-        Optional<String> unknown = unknownLevel(state, requested);
+        Optional<String> unknown = unknownLevel(state, requested, job.getSpec().getImexChannel());
         if (unknown.isPresent()) {
             return Optional.of(Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, unknown.get()));
         }
@@ -173,7 +178,7 @@ public final class Feasibility {
     }
 
     /** Also checks preferred levels, so that a misspelt name is not silently ignored. */
-    private static Optional<String> unknownLevel(ClusterState state, JobSpec requested) {
+    private static Optional<String> unknownLevel(ClusterState state, JobSpec requested, String channel) {
         Set<String> wanted = new TreeSet<>();
         Stream.concat(
                         Stream.of(requested.getTopology()),
@@ -195,11 +200,14 @@ public final class Feasibility {
         return wanted.stream()
                 .filter(level -> !named.contains(level))
                 .findFirst()
-                .map(level -> Names.message(
-                        "topology",
-                        level,
-                        "a known topology level: " + (named.isEmpty() ? "there are none" : String.join(", ", named))
-                                + "; or --allow-future"));
+                .map(level -> level.equals(Supernodes.NVLINK) && !channel.isEmpty()
+                        ? Names.message("imexChannel", channel, "a cluster with NVLink domains; or --allow-future")
+                        : Names.message(
+                                "topology",
+                                level,
+                                "a known topology level: "
+                                        + (named.isEmpty() ? "there are none" : String.join(", ", named))
+                                        + "; or --allow-future"));
     }
 
     /** What placement depends on, without programs and policies. */

@@ -3,12 +3,10 @@ package io.surestate.server.subsystem.scheduling;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Supernodes;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Topology;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Finds out whether the NVLink fabric may yet give a job the domains and links that the nodes lack today. It is pure. */
 final class UnsettledFabric {
@@ -16,35 +14,30 @@ final class UnsettledFabric {
 
     /** Returns whether a node has yet to complete its first registration with a fabric, so that its domain and links are unknown. */
     static boolean hasNewTrays(ClusterState state) {
-        return registered(state).anyMatch(node -> {
-            List<DeviceCondition> conditions = DeviceCondition.of(node.getStatus());
-            return Supernodes.nvlinkDomain(node.getSpec()).isEmpty()
-                    && (conditions.contains(DeviceCondition.NVLINK_FABRIC)
-                            || conditions.contains(DeviceCondition.NVIDIA_DRIVER));
-        });
+        return state.nodes().stream()
+                .filter(NodeEntry::registered)
+                .map(NodeEntry::node)
+                .anyMatch(node -> {
+                    List<DeviceCondition> conditions = DeviceCondition.of(node.getStatus());
+                    return Supernodes.nvlinkDomain(node.getSpec()).isEmpty()
+                            && (conditions.contains(DeviceCondition.NVLINK_FABRIC)
+                                    || conditions.contains(DeviceCondition.NVIDIA_DRIVER));
+                });
     }
 
-    /** Returns whether the trays of some rack are in several cliques, as they are for a moment at each change of its partitions. */
-    static boolean hasPartitionedRack(ClusterState state) {
-        List<String> domains = registered(state)
-                .map(node -> Supernodes.nvlinkDomain(node.getSpec()))
-                .distinct()
-                .toList();
-        return domains.stream().map(Supernodes::nvlinkCluster).distinct().count() < domains.size();
-    }
-
-    private static Stream<Node> registered(ClusterState state) {
-        return state.nodes().stream().filter(NodeEntry::registered).map(NodeEntry::node);
-    }
-
-    /** Returns the job without what it asks of NVLink domains and of the links between its devices. */
-    static JobSpec withoutNvlink(JobSpec spec) {
+    /** Returns the job without what it asks of NVLink domains. */
+    static JobSpec withoutDomains(JobSpec spec) {
         JobSpec.Builder relaxed = spec.toBuilder();
         relax(relaxed.getTopologyBuilder());
-        relaxed.getGroupsBuilderList().forEach(group -> {
-            relax(group.getTopologyBuilder());
-            group.getResourcesBuilder().clearDeviceLinkBitsPerSecond();
-        });
+        relaxed.getGroupsBuilderList().forEach(group -> relax(group.getTopologyBuilder()));
+        return relaxed.build();
+    }
+
+    /** Returns the job without what it asks of the links between its devices. */
+    static JobSpec withoutLinks(JobSpec spec) {
+        JobSpec.Builder relaxed = spec.toBuilder();
+        relaxed.getGroupsBuilderList()
+                .forEach(group -> group.getResourcesBuilder().clearDeviceLinkBitsPerSecond());
         return relaxed.build();
     }
 

@@ -51,7 +51,8 @@ export function jobView(context) {
     if (waits(job) && explanation.element.hidden) explanation.show({ reason: job.pendingReason, partial: true });
     const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
     const live = new Map(usage.tasks?.map((task) => [`${task.group}/${task.index}`, task.usage]));
-    update(warning, [usage.warning, ...(job.placement?.violations ?? [])].filter(Boolean).join('; '));
+    const { violations = [], linkConditions = [] } = job.placement ?? {};
+    update(warning, [usage.warning, ...violations, ...linkConditions].filter(Boolean).join('; '));
     const remote = job.status.routing?.dispatchId;
     const shown = job.tasks?.some((task) => task.node || task.state !== 'PENDING') ? job.tasks : [];
     tasks.show(shown.map((task) => ({ ...task, remote, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Job;
@@ -77,6 +78,22 @@ class FeasibilityTest {
 
         assertThat(refusalInOneDomain(2)).isEmpty();
         assertThat(refusalInOneDomain(3)).isPresent();
+    }
+
+    @Test
+    void aNamedChannelWithoutNvlinkDomainsIsRefusedByItsOwnKey() {
+        register("n1");
+        Job.Builder job = LoneServer.job("job", 1, 1_000).toBuilder();
+        job.getSpecBuilder()
+                .setImexChannel("kv")
+                .getGroupsBuilder(0)
+                .getResourcesBuilder()
+                .addDevicesBuilder()
+                .setKind(DeviceKind.DEVICE_KIND_GPU)
+                .setCount(1);
+
+        assertThat(refusal(job.build()).orElseThrow())
+                .hasMessageContaining("imexChannel: \"kv\" (expected: a cluster with NVLink");
     }
 
     @Test
