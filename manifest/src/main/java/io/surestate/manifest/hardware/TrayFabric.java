@@ -23,6 +23,12 @@ public record TrayFabric(FabricState state, String domain, String detail) {
         return new TrayFabric(FabricState.BOOTING, domain, "the driver lists no GPU");
     }
 
+    /** Returns the state that these readings give a tray without an earlier domain, or {@code NONE} without any. */
+    public static TrayFabric of(List<DeviceReading> readings) {
+        TrayFabric unknown = new TrayFabric(FabricState.NONE, "", "");
+        return readings.isEmpty() ? unknown : unknown.after(readings);
+    }
+
     /** Returns the state after these readings. A GPU with a fault of its own is quarantined, and does not close the tray. */
     public TrayFabric after(List<DeviceReading> readings) {
         List<DeviceReading> working =

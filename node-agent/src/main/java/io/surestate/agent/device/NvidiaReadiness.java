@@ -62,8 +62,8 @@ public final class NvidiaReadiness implements Readiness {
     }
 
     private String fabric(DeviceSource.Found found) {
-        TrayFabric tray = TrayFabric.booting("").after(found.readings());
-        if (tray.state() != FabricState.BOOTING && !tray.state().takesTasks()) {
+        TrayFabric tray = TrayFabric.of(found.readings());
+        if (!tray.state().takesTasks()) {
             return tray.problem();
         }
         // GPUs before Hopper report no state, and need Fabric Manager all the same.

@@ -26,7 +26,7 @@ public record ImexStage(ImexDevices devices, BooleanSupplier withoutDaemon) impl
         return EndCode.END_CODE_NETWORK_FAILED;
     }
 
-    /** Without the daemon, NCCL fails instead of using the network, unless it is told so. A job's own value stays. */
+    /** Without the daemon, NCCL fails instead of using the network, unless this variable turns multi-node NVLink off. A job's own value stays. */
     @Override
     public DesiredTask contribute(DesiredTask task) {
         if (task.getAllocation().getClaim().getDevicesCount() == 0

@@ -97,7 +97,7 @@ class RealNvidiaSmiTest {
         }
         assertThat(watch.snapshot().faults()).isEmpty();
         assertThat(Supernodes.nvlinkDomain(watch.snapshot().spec())).endsWith("0001.0");
-        return TrayFabric.booting("").after(((DeviceSource.Found) source.refresh()).readings());
+        return TrayFabric.of(((DeviceSource.Found) source.refresh()).readings());
     }
 
     @ParameterizedTest

@@ -31,7 +31,7 @@ public final class ChannelRules {
 
     private final Map<String, Allocation> withDevices = new TreeMap<>();
 
-    /** @param rare is told of the cases that a test wants to have seen */
+    /** @param rare receives the cases that a test wants to have seen */
     public ChannelRules(Consumer<String> rare) {
         this.rare = rare;
     }
