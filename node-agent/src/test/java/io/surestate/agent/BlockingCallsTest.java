@@ -39,6 +39,7 @@ class BlockingCallsTest {
     private static final List<String> OWN_FILES = List.of(
             "FailureReason",
             "FakePower",
+            "GpuJournal",
             "GroupDirectory",
             "GroupV1",
             "GroupV2",

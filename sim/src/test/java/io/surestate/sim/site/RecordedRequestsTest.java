@@ -25,7 +25,8 @@ class RecordedRequestsTest {
                 RecordedRequests.OF_JOB,
                 "groups checkpoint saves_state labels annotations time_limit_millis not_before_millis deadline_millis"
                         + " dependencies array held trusted classification job_class qos class_choices",
-                "scheduler on_lease_end movable time_limit_signal stop_grace_millis network notify regions data stall ports");
+                "scheduler on_lease_end movable time_limit_signal stop_grace_millis network notify regions data stall ports"
+                        + " imex_channel");
     }
 
     @Test

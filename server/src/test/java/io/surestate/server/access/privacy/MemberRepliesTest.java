@@ -62,6 +62,7 @@ class MemberRepliesTest {
         assertThat(texts(forBob.of(marked(GetJobResponse.newBuilder()))))
                 .filteredOn(name -> name.matches("(JobSpec|TaskGroup|JobStatus|Task|StallStatus|RestartStatus)\\..*"))
                 .containsExactly(
+                        "JobSpec.imex_channel",
                         "JobSpec.job_class",
                         "JobSpec.pools",
                         "JobSpec.qos",
