@@ -2,6 +2,8 @@ package io.surestate.api;
 
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The topology levels within which accelerators of different nodes reach each other's memory. Pure. */
@@ -18,11 +20,21 @@ public final class Supernodes {
 
     private Supernodes() {}
 
+    /** Returns whether this is the id of a discovered NVLink domain, and no name that an operator gave. */
+    public static boolean isDiscovered(String domain) {
+        return domain.length() > UUID_LENGTH && DISCOVERED.matcher(domain).matches();
+    }
+
+    /** Replaces each id of a discovered NVLink domain in a text. */
+    public static String replaceDiscovered(String text, UnaryOperator<String> replacement) {
+        return text.length() <= UUID_LENGTH
+                ? text
+                : DISCOVERED.matcher(text).replaceAll(id -> Matcher.quoteReplacement(replacement.apply(id.group())));
+    }
+
     /** Returns the cluster UUID of a discovered NVLink domain, which is named {@code UUID.CLIQUE}. Any other name stands for itself. */
     public static String nvlinkCluster(String domain) {
-        return domain.length() > UUID_LENGTH && DISCOVERED.matcher(domain).matches()
-                ? domain.substring(0, UUID_LENGTH)
-                : domain;
+        return isDiscovered(domain) ? domain.substring(0, UUID_LENGTH) : domain;
     }
 
     /** The name of the node's NVLink domain; empty = none. */

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the nodes of a topology domain by its name. That is {@code r7}, {@code rack=r7}, or as much of a path such as {@code
- * hall=east/rack=r7} as tells the domain from all others. Immutable.
+ * hall=east/rack=r7} as tells the domain from all others. A discovered NVLink domain has both its id and a name from {@link
+ * NvlinkNames}. Immutable.
  */
 public final class DomainNames {
     private static final int SHOWN_MAX = 3;
@@ -25,6 +26,8 @@ public final class DomainNames {
     private final Map<List<Domain>, List<Node>> members = new LinkedHashMap<>();
     private final Map<String, Set<List<Domain>>> byName = new TreeMap<>();
     private final Map<String, List<Domain>> ofNode = new TreeMap<>();
+
+    private final ShortNames shortNames;
 
     public DomainNames(List<Node> nodes) {
         for (Node node : nodes) {
@@ -35,12 +38,45 @@ public final class DomainNames {
                         .add(node);
             }
         }
+        members.keySet().forEach(path -> spellings(path).forEach(name -> index(name, path)));
+        Map<String, String> byId = NvlinkNames.of(nodes);
+        // A name that an agent declares keeps its meaning, whatever an NVLink domain is called.
+        Set<String> declared = Set.copyOf(byName.keySet());
         for (List<Domain> path : members.keySet()) {
-            index(path.get(path.size() - 1).getName(), path);
-            for (int from = 0; from < path.size(); from++) {
-                index(text(path.subList(from, path.size())), path);
-            }
+            spellings(renamed(path, byId)).stream()
+                    .filter(name -> !declared.contains(name))
+                    .forEach(name -> index(name, path));
         }
+        Map<String, String> byPath = new TreeMap<>();
+        for (List<Domain> path : members.keySet()) {
+            spellings(renamed(path, byId)).stream()
+                    .filter(name -> Set.of(path).equals(byName.get(name)))
+                    .findFirst()
+                    .ifPresent(name -> byPath.put(text(path), name));
+        }
+        shortNames = new ShortNames(byId, byPath);
+    }
+
+    /** Returns the ways to write a path, the shortest first. */
+    private static List<String> spellings(List<Domain> path) {
+        List<String> names = new ArrayList<>(List.of(path.get(path.size() - 1).getName()));
+        for (int from = path.size() - 1; from >= 0; from--) {
+            names.add(text(path.subList(from, path.size())));
+        }
+        return names;
+    }
+
+    private static List<Domain> renamed(List<Domain> path, Map<String, String> byId) {
+        return path.stream()
+                .map(step -> step.toBuilder()
+                        .setName(byId.getOrDefault(step.getName(), step.getName()))
+                        .build())
+                .toList();
+    }
+
+    /** Returns the names under which people see the domains. A server has them ready in {@code ClusterState.shortNames}. */
+    public ShortNames shortNames() {
+        return shortNames;
     }
 
     private void index(String name, List<Domain> path) {
@@ -88,8 +124,12 @@ public final class DomainNames {
                 || node.getStatus().hasPoolMember();
     }
 
-    private static String examples(Set<List<Domain>> paths) {
-        return paths.stream().limit(SHOWN_MAX).map(DomainNames::text).collect(Collectors.joining(" or "));
+    private String examples(Set<List<Domain>> paths) {
+        return paths.stream()
+                .limit(SHOWN_MAX)
+                .map(DomainNames::text)
+                .map(shortNames::in)
+                .collect(Collectors.joining(" or "));
     }
 
     /** Returns the path of a node's innermost domain, which is empty if it has none. */

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.summary;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.DomainSummary;
 import io.surestate.api.v1.LargestGang;
 import io.surestate.api.v1.Resources;
@@ -35,6 +36,8 @@ public final class DomainSummaries {
     private final List<NodeDevices> nodes = new ArrayList<>();
     private final DomainOffers budgets;
     private final long now;
+    private final ShortNames shortNames;
+    private final DueServices due;
 
     /** Maps the name of a node to its present and coming windows. */
     private final Map<String, List<Window>> windows = new LinkedHashMap<>();
@@ -42,6 +45,8 @@ public final class DomainSummaries {
     private DomainSummaries(
             ClusterState state, ReservationCalendar calendar, Set<String> backfill, Set<String> withheldBudgets) {
         now = calendar.now();
+        shortNames = state.shortNames();
+        due = new DueServices(state, now);
         budgets = DomainViews.of(state, amount -> withheldBudgets.contains(amount.label()) ? 0 : amount.free())
                 .orElseThrow();
         for (Window window : calendar.windows()) {
@@ -91,6 +96,7 @@ public final class DomainSummaries {
                 .forEach(domain -> summary.addDomains(
                         sum(domain.nodes().stream().mapToObj(nodes::get).toList())
                                 .setPath(domain.path())
+                                .setShortName(shortNames.of(domain.path()))
                                 .setLevel(domain.level())));
         Map<WithheldCause, List<String>> withheld = new EnumMap<>(WithheldCause.class);
         for (NodeDevices node : nodes) {
@@ -114,6 +120,7 @@ public final class DomainSummaries {
                 }
             }
         }
+        due.of(members.stream().map(NodeDevices::name).toList()).ifPresent(sum::setDue);
         return sum.addAllReservations(reservations).setLargestGang(largestGang(members));
     }
 

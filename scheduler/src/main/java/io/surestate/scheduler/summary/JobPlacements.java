@@ -53,6 +53,7 @@ public final class JobPlacements {
         byPath.forEach((path, own) -> placement
                 .addDomainsBuilder()
                 .setPath(path)
+                .setShortName(state.shortNames().of(path))
                 .setTasks(own.size())
                 .setImexChannel(own.stream()
                         .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream())
@@ -160,12 +161,12 @@ public final class JobPlacements {
                 ? Optional.empty()
                 : Optional.of(byPath.entrySet().stream()
                         .limit(PATHS_MAX)
-                        .map(part ->
-                                HostRanges.of(part.getValue().stream()
-                                                .map(Task::getNode)
-                                                .distinct()
-                                                .sorted()
-                                                .toList()) + " in " + part.getKey())
+                        .map(part -> HostRanges.of(part.getValue().stream()
+                                        .map(Task::getNode)
+                                        .distinct()
+                                        .sorted()
+                                        .toList())
+                                + " in " + state.shortNames().in(part.getKey()))
                         .collect(Collectors.joining(
                                 ", ",
                                 who + " needs one " + level + " domain, but now has ",

@@ -4,6 +4,9 @@ import static io.surestate.scheduler.cluster.TestCluster.HOUR;
 import static io.surestate.scheduler.cluster.TestCluster.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.node.NvlinkNames;
+import io.surestate.api.node.ShortNames;
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DomainSummary;
 import io.surestate.api.v1.Job;
@@ -65,6 +68,51 @@ class DomainSummariesTest {
                         "WITHHELD_CAUSE_OUT_OF_SERVICE [a1, b0]",
                         "WITHHELD_CAUSE_FULL [b1]",
                         "WITHHELD_CAUSE_RESERVATION [a2]");
+    }
+
+    @Test
+    void saysWhichDomainsAreDueForService() {
+        TestCluster cluster = Racks.of(3, "a", "b", "c");
+        Racks.drain(cluster, "fan", "a0");
+        Racks.drain(cluster, "firmware", "b0", "b1");
+        Racks.cordon(cluster, "c0");
+        AdvanceReservation.Builder window =
+                AdvanceReservation.newBuilder().setStartMillis(START + HOUR).setDurationMillis(HOUR);
+        cluster.reserve(window.clone().setName("pump").addAllNodes(List.of("a0", "a1", "a2", "b1", "b2")));
+        cluster.reserve(window.clone().setName("demo").addNodes("c1").addTenants("t"));
+
+        assertThat(summary(cluster).getDomainsList())
+                .map(domain -> domain.getShortName() + " " + domain.getDue().getCause() + " "
+                        + domain.getDue().getReason() + " " + domain.getDue().getNodes())
+                .containsExactly(
+                        "h DUE_CAUSE_RESERVATION pump 5",
+                        "a DUE_CAUSE_RESERVATION pump 3",
+                        "b DUE_CAUSE_DRAIN firmware 2",
+                        "c DUE_CAUSE_UNSPECIFIED  0");
+        assertThat(summary(cluster).getDomains(1).getDue().getFromMillis()).isEqualTo(START + HOUR);
+    }
+
+    @Test
+    void shortNamesAreComputedOnceUntilTheTopologyChanges() {
+        TestCluster cluster = new TestCluster();
+        cluster.cluster.register("n2", Racks.tray(1).build());
+        ShortNames first = cluster.state().shortNames();
+        Racks.occupy(cluster, 1, "n2");
+        Racks.cordon(cluster, "n2");
+        assertThat(cluster.state().shortNames()).isSameAs(first);
+        assertThat(summary(cluster).getDomains(0).getShortName()).isEqualTo("nvl-n2");
+
+        cluster.cluster.register("n1", Racks.tray(1).build());
+        assertThat(summary(cluster).getDomains(0).getShortName()).isEqualTo("nvl-n1");
+
+        Envelope.Builder label = Envelope.newBuilder();
+        label.getLabelNodeBuilder()
+                .setNode("n2")
+                .addSetBuilder()
+                .setKey(NvlinkNames.LABEL)
+                .setValue("r7");
+        cluster.cluster.apply(label);
+        assertThat(summary(cluster).getDomains(0).getShortName()).isEqualTo("r7");
     }
 
     @Test

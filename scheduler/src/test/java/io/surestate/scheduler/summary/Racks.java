@@ -44,6 +44,21 @@ final class Racks {
         return spec.build();
     }
 
+    /** Returns a node that is only in a discovered NVLink domain. */
+    static NodeSpec.Builder tray(int rack) {
+        NodeSpec.Builder spec = node("none", 4).toBuilder().clearDomains();
+        spec.addDomainsBuilder().setLevel("nvlink").setName("00000000-0000-0000-0000-%012d.32766".formatted(rack));
+        return spec;
+    }
+
+    static void drain(TestCluster cluster, String reason, String... nodes) {
+        for (String node : nodes) {
+            cluster.cluster.apply(Envelope.newBuilder()
+                    .setCordonNode(
+                            CordonNode.newBuilder().setNode(node).setDrain(true).setReason(reason)));
+        }
+    }
+
     /** Returns a job of an hour. */
     static Job.Builder gang(String name, int tasks, int gpus, Consumer<TaskGroup.Builder> fields) {
         Job.Builder job = job("t", name, tasks, gpus, HOUR);

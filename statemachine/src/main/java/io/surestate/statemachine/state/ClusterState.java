@@ -1,6 +1,7 @@
 package io.surestate.statemachine.state;
 
 import io.surestate.api.JobClasses;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource.KindCase;
@@ -226,6 +227,11 @@ public final class ClusterState {
     /** Returns the nodes by name. */
     public Collection<NodeEntry> nodes() {
         return nodes.byName().values();
+    }
+
+    /** Returns the names under which people see the topology domains. They are for display, so apply must not read them. */
+    public ShortNames shortNames() {
+        return nodes.shortNames().of(nodes());
     }
 
     /** Returns the cordoned nodes by name. */

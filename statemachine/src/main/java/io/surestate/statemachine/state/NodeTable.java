@@ -28,7 +28,8 @@ record NodeTable(
         AllocationIndex byOwner,
         ConsumableTable ofCluster,
         int allocations,
-        long bytes) {
+        long bytes,
+        ShortNamesCache shortNames) {
     static final NodeTable EMPTY = new NodeTable(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -38,7 +39,8 @@ record NodeTable(
             AllocationIndex.EMPTY,
             ConsumableTable.NONE,
             0,
-            0);
+            0,
+            new ShortNamesCache());
 
     Optional<NodeEntry> node(String name) {
         return Optional.ofNullable(byName.get(name));
@@ -51,7 +53,8 @@ record NodeTable(
     /** @param consumables the cluster-wide totals */
     NodeTable counting(List<Countable> consumables) {
         ConsumableTable changed = ofCluster.counting(consumables);
-        return new NodeTable(byName, nameById, cordoned, probation, quarantines, byOwner, changed, allocations, bytes);
+        return new NodeTable(
+                byName, nameById, cordoned, probation, quarantines, byOwner, changed, allocations, bytes, shortNames);
     }
 
     NodeTable with(Node node) {
@@ -70,7 +73,9 @@ record NodeTable(
                 allocations,
                 bytes
                         + HeapSize.ofEntity(node)
-                        - before.map(known -> HeapSize.ofEntity(known.node())).orElse(0L));
+                        - before.map(known -> HeapSize.ofEntity(known.node())).orElse(0L),
+                before.map(known -> shortNames.after(known.node().getSpec(), node.getSpec()))
+                        .orElseGet(ShortNamesCache::new));
     }
 
     private static TreePSet<String> with(TreePSet<String> names, String name, boolean isOne) {
@@ -97,7 +102,8 @@ record NodeTable(
                 byOwner,
                 ofCluster,
                 allocations,
-                bytes - HeapSize.ofEntity(entry.node()));
+                bytes - HeapSize.ofEntity(entry.node()),
+                new ShortNamesCache());
     }
 
     NodeTable with(Allocation allocation) {
@@ -112,7 +118,8 @@ record NodeTable(
                 before.map(known -> byOwner.with(known, allocation)).orElseGet(() -> byOwner.with(allocation)),
                 before.map(ofCluster::minus).orElse(ofCluster).plus(allocation),
                 allocations + (before.isPresent() ? 0 : 1),
-                bytes);
+                bytes,
+                shortNames);
     }
 
     /** Adds all stored allocations of one node. */
@@ -132,7 +139,8 @@ record NodeTable(
                 index,
                 consumables,
                 allocations + stored.size(),
-                bytes);
+                bytes,
+                shortNames);
     }
 
     NodeTable without(Allocation allocation) {
@@ -147,6 +155,7 @@ record NodeTable(
                 byOwner.without(live),
                 ofCluster.minus(live),
                 allocations - 1,
-                bytes);
+                bytes,
+                shortNames);
     }
 }

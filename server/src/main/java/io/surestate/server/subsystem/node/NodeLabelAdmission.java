@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.NvlinkNames;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LabelNodeRequest;
 import io.surestate.log.v1.LabelNode;
@@ -33,6 +34,9 @@ final class NodeLabelAdmission {
             if (label.getKey().equals("name")) {
                 throw Problems.invalid(
                         "label: name (expected: another key; in a selector this one is the node's name)");
+            }
+            if (label.getKey().equals(NvlinkNames.LABEL)) {
+                Problems.require(NvlinkNames.problem(label.getValue()));
             }
             if (!VALUE.matcher(label.getValue()).matches()) {
                 throw Problems.invalid(Names.message(

@@ -1,0 +1,68 @@
+package io.surestate.scheduler.summary;
+
+import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.DueCause;
+import io.surestate.api.v1.DueService;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds why and from when the nodes of a domain are due for service. Immutable once constructed. */
+final class DueServices {
+    /** Maps the name of a node to its causes. Those of one cause and reason count together. */
+    private final Map<String, List<DueService>> byNode = new LinkedHashMap<>();
+
+    DueServices(ClusterState state, long now) {
+        for (Window window :
+                ReservationCalendar.at(state.policy().reservations(), now).windows()) {
+            if (window.reservation().getTenantsCount() == 0) {
+                window.reservation()
+                        .getNodesList()
+                        .forEach(node -> add(node, DueCause.DUE_CAUSE_RESERVATION, window.name(), window.start()));
+            }
+        }
+        for (NodeEntry entry : state.cordonedNodes()) {
+            Cordon cordon = entry.node().getStatus().getCordon();
+            if (cordon.getDrain() && !cordon.getPool()) {
+                add(entry.node().getName(), DueCause.DUE_CAUSE_DRAIN, cordon.getReason(), cordon.getSinceMillis());
+            }
+        }
+    }
+
+    private void add(String node, DueCause cause, String reason, long from) {
+        byNode.computeIfAbsent(node, first -> new ArrayList<>())
+                .add(DueService.newBuilder()
+                        .setCause(cause)
+                        .setReason(reason)
+                        .setFromMillis(from)
+                        .setNodes(1)
+                        .build());
+    }
+
+    /** Returns the earliest service of most of these nodes, or else the earliest of any. So one drained node hides no window. */
+    Optional<DueService> of(List<String> nodes) {
+        Map<Map.Entry<DueCause, String>, DueService> sums = new LinkedHashMap<>();
+        for (String node : nodes) {
+            for (DueService due : byNode.getOrDefault(node, List.of())) {
+                sums.merge(Map.entry(due.getCause(), due.getReason()), due, DueServices::sum);
+            }
+        }
+        return sums.values().stream()
+                .min(Comparator.comparing((DueService due) -> 2 * due.getNodes() <= nodes.size())
+                        .thenComparingLong(DueService::getFromMillis));
+    }
+
+    private static DueService sum(DueService one, DueService other) {
+        return one.toBuilder()
+                .setNodes(one.getNodes() + other.getNodes())
+                .setFromMillis(Math.min(one.getFromMillis(), other.getFromMillis()))
+                .build();
+    }
+}
