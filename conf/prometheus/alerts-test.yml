@@ -476,7 +476,41 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a1"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a2"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a2",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a3"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a3",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=8",name="r8",node="b1"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="b1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=8",name="r8",node="b2"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="b2",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_job{instance="s1",name="r7",tenant="t",job_name="train"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_job{instance="s1",name="r7",tenant="t",job_name="eval"}', values: '_x23 1+0x7'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateDomainLost
+        exp_alerts:
+          - exp_labels: {severity: critical, domain: nvlink=7, name: r7}
+            exp_annotations:
+              summary: Domain r7 has lost 3 nodes
+              description: "Jobs that they held: t/eval t/train"
+              runbook_url: docs/operate/runbook.md#surestatedomainlost
+          - exp_labels: {severity: critical, domain: nvlink=8, name: r8}
+            exp_annotations:
+              summary: Domain r8 has lost 2 nodes
+              description: "Jobs that they held: none known"
+              runbook_url: docs/operate/runbook.md#surestatedomainlost
+  - interval: 1m
+    input_series:
       - {series: 'surestate_node_state{instance="s1",node="n1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a1"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a2"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a2",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a3"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a3",state="lost"}', values: '1+0x30'}
     alert_rule_test:
       - eval_time: 25m
         alertname: SurestateNodeLost
@@ -530,6 +564,42 @@ tests:
       - eval_time: 25m
         alertname: SurestateManyNodesUnavailable
         exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a1"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a2"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a2",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a3"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a3",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_nodes{instance="s1",state="ready"}', values: '6+0x30'}
+      - {series: 'surestate_cluster_nodes{instance="s1",state="lost"}', values: '3+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateManyNodesUnavailable
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a1"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a2"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a2",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=7",name="r7",node="a3"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="a3",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=8",name="r8",node="b1"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="b1",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_domain_lost_node{instance="s1",domain="nvlink=8",name="r8",node="b2"}', values: '1+0x30'}
+      - {series: 'surestate_node_state{instance="s1",node="b2",state="lost"}', values: '1+0x30'}
+      - {series: 'surestate_cluster_nodes{instance="s1",state="ready"}', values: '4+0x30'}
+      - {series: 'surestate_cluster_nodes{instance="s1",state="lost"}', values: '5+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateManyNodesUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: More than a tenth of the nodes take no tasks
+              runbook_url: docs/operate/runbook.md#surestatemanynodesunavailable
   - interval: 1m
     input_series:
       - {series: 'surestate_cluster_node_conditions{instance="s1",condition="disk"}', values: '2+0x30'}

@@ -154,8 +154,19 @@ groups:
         annotations:
           summary: Server {{ $labels.instance }} is open to the network without authentication
           runbook_url: docs/operate/runbook.md#surestateinsecure
+      - alert: SurestateDomainLost
+        expr: count by (domain, name) (max by (domain, name, node) (surestate_cluster_domain_lost_node))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Domain {{ $labels.name }} has lost {{ $value }} nodes
+          description: >-
+            Jobs that they held:
+            {{- range printf "max by (tenant, job_name) (surestate_cluster_domain_lost_job{name=%q})" $labels.name | query | sortByLabel "job_name" }}
+            {{ .Labels.tenant }}/{{ .Labels.job_name }}{{ else }} none known{{ end }}
+          runbook_url: docs/operate/runbook.md#surestatedomainlost
       - alert: SurestateNodeLost
-        expr: max by (node) (surestate_node_state{state="lost"})
+        expr: max by (node) (surestate_node_state{state="lost"}) unless on (node) surestate_cluster_domain_lost_node
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -169,7 +180,11 @@ groups:
           summary: Node {{ $labels.node }} stays unhealthy
           runbook_url: docs/operate/runbook.md#surestatenodeunhealthy
       - alert: SurestateManyNodesUnavailable
-        expr: sum(surestate_cluster_nodes{state=~"suspected|lost|cordoned|draining|unhealthy"}) > 1 + 0.1 * sum(surestate_cluster_nodes{state!~"planned|fenced"})
+        # The nodes of a single lost domain do not count, since it has an alert of its own.
+        expr: >-
+          sum(surestate_cluster_nodes{state=~"suspected|lost|cordoned|draining|unhealthy"})
+          - (sum(surestate_cluster_domain_lost_node) and count(count by (domain) (surestate_cluster_domain_lost_node)) == 1 or vector(0))
+          > 1 + 0.1 * sum(surestate_cluster_nodes{state!~"planned|fenced"})
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -18,6 +18,9 @@ public final class Supernodes {
     private static final Pattern DISCOVERED =
             Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}\\.\\d+");
 
+    private static final Pattern DISCOVERED_OR_CLUSTER =
+            Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}(\\.\\d+)?");
+
     private Supernodes() {}
 
     /** Returns whether this is the id of a discovered NVLink domain, and no name that an operator gave. */
@@ -25,11 +28,13 @@ public final class Supernodes {
         return domain.length() > UUID_LENGTH && DISCOVERED.matcher(domain).matches();
     }
 
-    /** Replaces each id of a discovered NVLink domain in a text. */
+    /** Replaces each id of a discovered NVLink domain in a text, and each cluster UUID. */
     public static String replaceDiscovered(String text, UnaryOperator<String> replacement) {
-        return text.length() <= UUID_LENGTH
+        return text.length() < UUID_LENGTH
                 ? text
-                : DISCOVERED.matcher(text).replaceAll(id -> Matcher.quoteReplacement(replacement.apply(id.group())));
+                : DISCOVERED_OR_CLUSTER
+                        .matcher(text)
+                        .replaceAll(id -> Matcher.quoteReplacement(replacement.apply(id.group())));
     }
 
     /** Returns the cluster UUID of a discovered NVLink domain, which is named {@code UUID.CLIQUE}. Any other name stands for itself. */

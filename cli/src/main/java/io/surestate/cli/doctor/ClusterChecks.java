@@ -108,21 +108,13 @@ final class ClusterChecks {
         if (seen.status().getLeaderId().isEmpty()) {
             return List.of();
         }
-        List<Finding> problems = new ArrayList<>();
+        List<Finding> problems = new ArrayList<>(SilentNodeChecks.of(seen.nodes()));
         BiConsumer<Finding, Predicate<NodeStatus>> check = (finding, affected) -> {
             String names = nodeNames(seen, node -> affected.test(node.getStatus()));
             if (!names.isEmpty()) {
                 problems.add(Finding.warning(finding.check(), finding.message() + ": " + names, finding.advice()));
             }
         };
-        check.accept(
-                Finding.warning(
-                        "nodes",
-                        "suspected or lost",
-                        "Start their agents, or fence and remove those that are gone: docs/operate/nodes.md"),
-                status -> status.getFencedMillis() == 0
-                        && (status.getState() == NodeState.NODE_STATE_SUSPECTED
-                                || status.getState() == NodeState.NODE_STATE_LOST));
         check.accept(
                 Finding.warning("nodes", "with quarantined devices", "ssctl node get NODE says why"),
                 status -> status.getQuarantinedCount() > 0);

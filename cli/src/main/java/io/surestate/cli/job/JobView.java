@@ -5,15 +5,18 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.JobGates;
 import io.surestate.api.Roles;
 import io.surestate.api.Words;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.task.KeptSteps;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobDomain;
 import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.Task;
 import io.surestate.cli.region.RoutingText;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.job.LiveUsages;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.Table;
@@ -82,6 +85,11 @@ final class JobView {
         head.pair("Idle for:", LiveUsages.idle(live.getUsage())).pair("Warning:", live.getWarning());
         reply.getPlacement().getViolationsList().forEach(violation -> head.row("Warning:", violation));
         reply.getPlacement().getLinkConditionsList().forEach(condition -> head.row("Warning:", condition));
+        reply.getPlacement().getDomainsList().stream()
+                .filter(JobDomain::hasDue)
+                .forEach(domain -> head.row(
+                        "Warning:",
+                        domain.getShortName() + " is due for service: " + ShownDomains.describe(domain.getDue())));
         SchedulingView.addTo(head, reply, ages);
         return head + (reply.getTasksCount() == 0 ? "" : "\n" + tasks(reply));
     }
@@ -129,8 +137,10 @@ final class JobView {
     }
 
     private static String domains(JobPlacement placement) {
+        ShortNames names = ShortNames.ofPaths(placement.getDomainsList().stream()
+                .collect(Collectors.toMap(JobDomain::getPath, JobDomain::getShortName)));
         return placement.getDomainsList().stream()
-                .map(domain -> (domain.getPath().isEmpty() ? "none" : domain.getPath()) + " ("
+                .map(domain -> (domain.getPath().isEmpty() ? "none" : names.in(domain.getPath())) + " ("
                         + Words.counted(domain.getNodes(), "node") + ")")
                 .collect(Collectors.joining(", "));
     }

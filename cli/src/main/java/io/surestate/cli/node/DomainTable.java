@@ -6,16 +6,21 @@ import io.surestate.api.v1.DomainSummary;
 import io.surestate.api.v1.LargestGang;
 import io.surestate.api.v1.TopologySummary;
 import io.surestate.api.v1.WithheldNodes;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.Table;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the summary of the topology domains. */
 final class DomainTable {
     private DomainTable() {}
 
     static String show(TopologySummary summary) {
-        Table table = new Table(
+        ShownDomains shown = new ShownDomains(summary);
+        List<String> headings = new ArrayList<>(List.of(
                 "DOMAIN",
                 "NODES",
                 "DEVICES",
@@ -24,9 +29,17 @@ final class DomainTable {
                 "OUT OF SERVICE",
                 "FREE",
                 "LARGEST GANG",
-                "RESERVATIONS");
-        summary.getDomainsList().forEach(domain -> addRow(table, domain.getPath(), domain));
-        addRow(table, "total", summary.getTotal());
+                "RESERVATIONS"));
+        if (summary.getDomainsList().stream().anyMatch(DomainSummary::hasDue)) {
+            headings.add("DUE FOR SERVICE");
+        }
+        Table table = new Table(headings.toArray(String[]::new));
+        for (DomainSummary domain : summary.getDomainsList()) {
+            table.row(cells(shown.names().in(domain.getPath()), domain, shown.due(domain.getPath()))
+                    .limit(headings.size())
+                    .toArray());
+        }
+        table.row(cells("total", summary.getTotal(), "").limit(headings.size()).toArray());
         String notes = summary.getWithheldList().stream().map(DomainTable::note).collect(Collectors.joining())
                 + (summary.getOmittedDomains() == 0
                         ? ""
@@ -34,8 +47,8 @@ final class DomainTable {
         return table + (notes.isEmpty() ? "" : "\n" + notes);
     }
 
-    private static void addRow(Table table, String name, DomainSummary domain) {
-        table.row(
+    private static Stream<Object> cells(String name, DomainSummary domain, String due) {
+        return Stream.of(
                 name,
                 domain.getNodes(),
                 domain.getDevices(),
@@ -44,7 +57,8 @@ final class DomainTable {
                 domain.getOutOfService(),
                 domain.getFree(),
                 gang(domain.getLargestGang()),
-                String.join(",", domain.getReservationsList()));
+                String.join(",", domain.getReservationsList()),
+                due);
     }
 
     private static String gang(LargestGang gang) {

@@ -1,7 +1,6 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.Words;
-import io.surestate.api.v1.DrainWait;
 import io.surestate.api.v1.ErrorCategory;
 import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.GetNodeResponse;
@@ -18,31 +17,24 @@ import java.util.Queue;
 /** Reports the progress of a drain: one updating line on a terminal, otherwise a line per change. Not thread-safe. */
 final class DrainProgress {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final int WAITS_SHOWN = 3;
 
     private final CliContext context;
     private final Session session;
+    private final String subject;
     private final List<String> nodes;
     private String shown = "";
 
-    DrainProgress(CliContext context, Session session, List<String> nodes) {
+    DrainProgress(CliContext context, Session session, String subject, List<String> nodes) {
         this.context = context;
         this.session = session;
+        this.subject = subject;
         this.nodes = nodes;
     }
 
     /** Prints the current progress. */
     void show() {
-        for (String node : nodes) {
-            GetNodeResponse reply = poll(node);
-            int left = reply.getUsage().getAllocations();
-            context.out()
-                    .println(node
-                            + (left == 0
-                                    ? " is drained: nothing is left on it"
-                                    : " is draining; " + left + (left == 1 ? " allocation is" : " allocations are")
-                                            + " left: " + waits(reply)));
-        }
+        context.out()
+                .println(DrainSummary.of(subject, nodes.stream().map(this::poll).toList()));
     }
 
     /** Waits until the node is empty; fails as refused if it is undrained meanwhile. */
@@ -81,7 +73,7 @@ final class DrainProgress {
         if (!reply.getNode().getStatus().getCordon().getDrain()) {
             throw CliException.refused("NOT_DRAINING: " + node + " (expected: draining; the drain was cancelled)");
         }
-        report(node + ": " + Words.counted(left, "allocation") + " left: " + waits(reply)
+        report(node + ": " + Words.counted(left, "allocation") + " left: " + DrainSummary.waits(List.of(reply))
                 + (further == 0 ? "" : " (then " + Words.counted(further, "more node") + ")"));
         return false;
     }
@@ -90,21 +82,6 @@ final class DrainProgress {
         return session.call(
                 NodesGrpc.getGetNodeMethod(),
                 GetNodeRequest.newBuilder().setName(node).build());
-    }
-
-    private static String waits(GetNodeResponse reply) {
-        List<String> summary = reply.getDrainWaitsList().stream()
-                .limit(WAITS_SHOWN)
-                .map(DrainProgress::summary)
-                .toList();
-        int more = reply.getDrainWaitsCount() - summary.size();
-        return String.join("; ", summary) + (more > 0 ? "; and " + more + " more" : "");
-    }
-
-    /** Formats a remaining owner, such as {@code job train (tenant default), 2 allocations: REASON}. */
-    static String summary(DrainWait wait) {
-        return wait.getWhat() + ", " + Words.counted(wait.getAllocations(), "allocation")
-                + (wait.getReason().isEmpty() ? "" : ": " + wait.getReason());
     }
 
     private void report(String line) {

@@ -6,7 +6,6 @@ import io.surestate.command.cluster.CordonChange;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,13 +35,12 @@ public final class NodeCordon extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        nodes.change(
+        nodes.changeAndReport(
                 context,
                 session,
+                nodes.find(context, session),
                 CordonChange.cordon(reason),
-                Optional.of((node, status, revision) -> context.out()
-                        .println(node + " is " + (status.getCordon().getDrain() ? "still draining" : "cordoned")
-                                + ", at revision " + revision)));
+                (node, status) -> status.getCordon().getDrain() ? "is still draining" : "is cordoned");
         return ExitCode.DONE;
     }
 }

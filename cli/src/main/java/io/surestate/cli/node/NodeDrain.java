@@ -53,9 +53,10 @@ public final class NodeDrain extends ClusterCommand {
     protected int execute(Session session) {
         long deadlineMillis =
                 Durations.limit("--deadline", deadline).map(Duration::toMillis).orElse(0L);
+        NodeSelection.Found found = nodes.find(context, session);
         List<String> names =
-                nodes.change(context, session, CordonChange.drain(reason, deadlineMillis), Optional.empty());
-        DrainProgress progress = new DrainProgress(context, session, names);
+                nodes.change(context, session, found, CordonChange.drain(reason, deadlineMillis), Optional.empty());
+        DrainProgress progress = new DrainProgress(context, session, found.describe(names), names);
         if (wait) {
             progress.await();
         } else {

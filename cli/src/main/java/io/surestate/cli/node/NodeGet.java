@@ -3,6 +3,7 @@ package io.surestate.cli.node;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HookFailures;
 import io.surestate.api.Tees;
+import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.AttestationVerdict;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.DrainWait;
@@ -22,6 +23,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -66,7 +68,8 @@ public final class NodeGet extends ClusterCommand {
                                 reply.getDrainWaitsList(),
                                 refused,
                                 Ages.of(session.status()),
-                                DeviceShares.describe(session, entry.node())));
+                                DeviceShares.describe(session, entry.node()),
+                                ShownDomains.of(session, List.of(entry.node()))));
         return ExitCode.DONE;
     }
 
@@ -96,7 +99,12 @@ public final class NodeGet extends ClusterCommand {
     }
 
     private static String view(
-            NodeLists.Entry entry, List<DrainWait> waits, Optional<RefusedAgent> refused, Ages ages, String shares) {
+            NodeLists.Entry entry,
+            List<DrainWait> waits,
+            Optional<RefusedAgent> refused,
+            Ages ages,
+            String shares,
+            ShownDomains domains) {
         Node node = entry.node();
         NodeUsage usage = entry.usage();
         Table table = new Table()
@@ -104,7 +112,10 @@ public final class NodeGet extends ClusterCommand {
                 .row("Id:", node.getId())
                 .row("State:", NodeText.condition(node))
                 .pair("Reason:", node.getStatus().getReason())
-                .pair("Topology:", NodeText.location(node))
+                .pair("Topology:", NodeText.location(node, domains.names()))
+                .pair(
+                        "Service due:",
+                        domains.due(DomainNames.text(node.getSpec().getDomainsList())))
                 .pair("Labels:", NodeText.labels(node))
                 .pair("Host:", node.getSpec().getHostname())
                 .pair("System:", node.getSpec().getOs())
@@ -144,13 +155,13 @@ public final class NodeGet extends ClusterCommand {
                 .forEach(condition -> table.row(
                         "Condition:",
                         condition.getName() + ", " + ages.since(condition.getSinceMillis()) + " ago: "
-                                + condition.getReason()));
+                                + domains.names().in(condition.getReason())));
         cordon(table, node.getStatus(), ages);
         health(table, node.getStatus().getHealth(), ages);
         if (node.getStatus().hasAttestation()) {
             attestation(table, node.getStatus().getAttestation(), ages);
         }
-        waits.forEach(wait -> table.row("Still here:", DrainProgress.summary(wait)));
+        waits.forEach(wait -> table.row("Still here:", DrainSummary.owner(wait)));
         refused.ifPresent(agent -> table.row("Refused:", RefusedAgents.summary(agent)));
         table.pair("Fenced:", ages.since(node.getStatus().getFencedMillis()));
         table.row("Registered:", ages.since(node.getStatus().getRegisteredMillis()) + " ago");

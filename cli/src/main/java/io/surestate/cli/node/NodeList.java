@@ -14,6 +14,7 @@ import io.surestate.client.WatchBatch;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -62,7 +63,7 @@ public final class NodeList extends ClusterCommand {
             printer.many(
                     "nodes",
                     nodes.stream().map(NodeLists.Entry::resource).toList(),
-                    () -> table(nodes).toString());
+                    () -> table(nodes, domains(session, nodes)).toString());
         }
         if (output.format() == OutputFormat.TABLE && !watch.enabled()) {
             RefusedAgents.of(session)
@@ -73,7 +74,9 @@ public final class NodeList extends ClusterCommand {
     }
 
     private void follow(Session session, NodeLists.Listed listed, Printer printer) {
-        Table table = table(listed.nodes());
+        ShownDomains domains =
+                output.format() == OutputFormat.TABLE ? domains(session, listed.nodes()) : ShownDomains.NONE;
+        Table table = table(listed.nodes(), domains);
         if (output.format() == OutputFormat.TABLE) {
             context.out().print(table);
             context.out().flush();
@@ -91,7 +94,9 @@ public final class NodeList extends ClusterCommand {
                 batch -> batch.events().stream().filter(WatchEvent::hasNode).forEach(event -> {
                     NodeUsage usage = watchLoop.retry(() -> usage(session, batch, event.getNode()));
                     NodeLists.Entry entry = new NodeLists.Entry(event.getNode(), usage);
-                    printer.next(entry.resource(), () -> table.line(cells(entry).toArray()));
+                    printer.next(
+                            entry.resource(),
+                            () -> table.line(cells(entry, domains).toArray()));
                 }));
     }
 
@@ -104,21 +109,27 @@ public final class NodeList extends ClusterCommand {
         return session.call(NodesGrpc.getGetNodeMethod(), request).getUsage();
     }
 
-    private static Table table(List<NodeLists.Entry> nodes) {
+    private static ShownDomains domains(Session session, List<NodeLists.Entry> nodes) {
+        return ShownDomains.of(
+                session, nodes.stream().map(NodeLists.Entry::node).toList());
+    }
+
+    private static Table table(List<NodeLists.Entry> nodes, ShownDomains domains) {
         Table table = new Table("NAME", "STATE", "CPU FREE", "MEMORY FREE", "DEVICES FREE", "ALLOCATIONS", "TOPOLOGY");
-        nodes.forEach(entry -> table.row(cells(entry).toArray()));
+        nodes.forEach(entry -> table.row(cells(entry, domains).toArray()));
         return table;
     }
 
-    private static List<Object> cells(NodeLists.Entry entry) {
+    private static List<Object> cells(NodeLists.Entry entry, ShownDomains domains) {
         NodeUsage usage = entry.usage();
         return List.of(
                 entry.node().getName(),
                 NodeText.condition(entry.node()),
                 NodeText.cores(usage.getCpuMillicoresFree()) + " of " + NodeText.cores(usage.getCpuMillicoresTotal()),
                 Sizes.about(usage.getMemoryBytesFree()) + " of " + Sizes.about(usage.getMemoryBytesTotal()),
-                usage.getDevicesFree() + " of " + usage.getDevicesTotal(),
+                NodeText.usableDevices(entry.node(), usage) + " of " + usage.getDevicesTotal(),
                 usage.getAllocations(),
-                NodeText.location(entry.node()));
+                NodeText.location(entry.node(), domains.names())
+                        + (domains.isMostlyDue(entry.node()) ? " (due for service)" : ""));
     }
 }

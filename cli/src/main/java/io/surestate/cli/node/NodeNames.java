@@ -1,60 +1,46 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.command.CliContext;
-import io.surestate.command.CliException;
 import io.surestate.command.cluster.CordonChange;
-import io.surestate.command.cluster.DomainOption;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
-import io.surestate.command.input.Values;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** The nodes and domains that a command cordons, drains or opens. */
 final class NodeNames {
-    @Parameters(
-            arity = "0..*",
-            paramLabel = "NODE",
-            description = "Node names, or lists such as node[01-16,20],login1.")
-    private List<String> words = new ArrayList<>();
+    @Mixin
+    private final NodeSelection selection = new NodeSelection();
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
-    @Mixin
-    private final DomainOption domains = new DomainOption();
+    NodeSelection.Found find(CliContext context, Session session) {
+        return selection.find(context, session);
+    }
 
     /** Changes the nodes, and returns their names. */
     List<String> change(
-            CliContext context, Session session, CordonChange change, Optional<CordonChange.Listener> listener) {
-        if (words.isEmpty() && !domains.isGiven()) {
-            throw CliException.usage("NODE: missing (expected: names of nodes, or --domain)");
-        }
-        List<String> names = new ArrayList<>();
-        for (String word : words) {
-            if (DomainNames.isDomain(word)) {
-                throw Values.bad("NODE", word, "the name of a node; for a domain, use --domain");
-            }
-            names.addAll(word.contains("[") || word.contains(",") ? Values.hosts("NODE", word) : List.of(word));
-        }
-        List<Node> members = domains.nodes(context, session).stream()
-                .filter(DomainNames::takesCordon)
-                .toList();
-        if (domains.isGiven() && members.isEmpty()) {
-            throw CliException.refused(
-                    "ILLEGAL_STATE: --domain: all its nodes are PLANNED (expected: nodes that registered)");
-        }
-        Map<String, String> own = OwnCordons.among(members);
+            CliContext context,
+            Session session,
+            NodeSelection.Found found,
+            CordonChange change,
+            Optional<CordonChange.Listener> listener) {
+        List<String> names = new ArrayList<>(found.named());
+        Map<String, String> own = OwnCordons.among(found.members());
         names.forEach(own::remove);
-        members.stream()
+        found.members().stream()
                 .map(Node::getName)
                 .filter(node -> !own.containsKey(node))
                 .forEach(names::add);
@@ -69,17 +55,45 @@ final class NodeNames {
                     .println("ssctl: " + node + " stays closed for its own reason, \"" + reason
                             + "\", until you open it by name");
         });
-        return names;
+        return names.stream().distinct().toList();
+    }
+
+    /** Changes the nodes, and prints the result of each. With a domain, the nodes that have the same result share a line. */
+    void changeAndReport(
+            CliContext context,
+            Session session,
+            NodeSelection.Found found,
+            CordonChange change,
+            BiFunction<String, NodeStatus, String> result) {
+        Map<String, Set<String>> byResult = new LinkedHashMap<>();
+        try {
+            change(context, session, found, change, Optional.of((node, status, revision) -> {
+                String text = " " + result.apply(node, status) + ", at revision " + revision;
+                if (found.members().isEmpty()) {
+                    context.out().println(node + text);
+                } else {
+                    byResult.computeIfAbsent(text, first -> new LinkedHashSet<>())
+                            .add(node);
+                }
+            }));
+        } finally {
+            byResult.forEach((text, nodes) -> context.out().println(found.describe(List.copyOf(nodes)) + text));
+        }
     }
 
     /** Uncordons or undrains the nodes. */
     void uncordon(CliContext context, Session session, boolean drain) {
-        change(
+        NodeSelection.Found found = find(context, session);
+        Map<String, NodeStatus> before = new HashMap<>();
+        found.members().forEach(node -> before.put(node.getName(), node.getStatus()));
+        found.named().forEach(node -> CordonChange.status(session, node).ifPresent(status -> before.put(node, status)));
+        changeAndReport(
                 context,
                 session,
+                found,
                 CordonChange.open(drain),
-                Optional.of((node, status, revision) ->
-                        context.out().println(node + " " + result(status, drain) + ", at revision " + revision)));
+                (node, status) ->
+                        result(status, drain) + EndedProbations.between(before.getOrDefault(node, status), status));
     }
 
     static String result(NodeStatus status, boolean drain) {

@@ -1,8 +1,13 @@
 package io.surestate.cli.node;
 
+import io.surestate.api.DeviceCondition;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceKindUsage;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.Oversubscription;
 import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
@@ -12,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Formats node fields for display. */
@@ -52,12 +58,27 @@ final class NodeText {
     }
 
     /** Formats the topology domains, such as {@code rack=r7, tray=t3}; empty if there are none. */
-    static String location(Node node) {
+    static String location(Node node, ShortNames names) {
         return String.join(
                 ", ",
                 node.getSpec().getDomainsList().stream()
-                        .map(domain -> domain.getLevel() + "=" + domain.getName())
+                        .map(domain -> domain.getLevel() + "=" + names.in(domain.getName()))
                         .toList());
+    }
+
+    /** Counts the free devices that no condition keeps tasks from. */
+    static int usableDevices(Node node, NodeUsage usage) {
+        List<DeviceCondition> conditions = DeviceCondition.of(node.getStatus());
+        Predicate<DeviceKind> isBlocked = kind -> conditions.stream().anyMatch(one -> one.blocks(kind, false));
+        if (usage.getDeviceKindsCount() == 0) {
+            return node.getSpec().getDevicesList().stream().map(Device::getKind).anyMatch(isBlocked)
+                    ? 0
+                    : usage.getDevicesFree();
+        }
+        return usage.getDeviceKindsList().stream()
+                .filter(kind -> !isBlocked.test(kind.getKind()))
+                .mapToInt(DeviceKindUsage::getFree)
+                .sum();
     }
 
     /** {@code pool=training, rack=r7}. */

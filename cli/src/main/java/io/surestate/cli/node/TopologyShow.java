@@ -1,15 +1,14 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.v1.DomainSummary;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetTopologyRequest;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.api.v1.TopologySummary;
-import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -62,7 +61,7 @@ public final class TopologyShow extends ClusterCommand {
         if (live) {
             TelemetryView.of(session, "").forEach(node -> readings.put(node.getNode(), node.getLast()));
         }
-        Optional<TopologySummary> sums = summaryIfSupported(session);
+        Optional<TopologySummary> sums = ShownDomains.summary(session);
         printer(output)
                 .many(
                         "nodes",
@@ -72,15 +71,20 @@ public final class TopologyShow extends ClusterCommand {
                                 writer.fields(sums.get(), out);
                             }
                         },
-                        () -> tree(session, nodes, readings)
+                        () -> tree(
+                                        session,
+                                        nodes,
+                                        readings,
+                                        sums.map(ShownDomains::new).orElse(ShownDomains.NONE))
                                 + sums.filter(known -> known.getDomainsCount() > 0)
                                         .map(known -> "\n" + DomainTable.show(known))
                                         .orElse(""));
         return ExitCode.DONE;
     }
 
-    private static String tree(Session session, List<NodeLists.Entry> nodes, Map<String, Telemetry> readings) {
-        return TopologyTree.of(nodes, readings)
+    private static String tree(
+            Session session, List<NodeLists.Entry> nodes, Map<String, Telemetry> readings, ShownDomains domains) {
+        return TopologyTree.of(nodes, readings, domains)
                 .with(FabricPoolView.of(
                         FabricPoolView.list(session),
                         nodes.stream().map(NodeLists.Entry::node).toList()))
@@ -98,17 +102,5 @@ public final class TopologyShow extends ClusterCommand {
     private static TopologySummary summary(Session session) {
         return session.call(SchedulingGrpc.getGetTopologyMethod(), GetTopologyRequest.getDefaultInstance())
                 .getSummary();
-    }
-
-    /** Servers before 0.7.0 have no summary. */
-    private static Optional<TopologySummary> summaryIfSupported(Session session) {
-        try {
-            return Optional.of(summary(session));
-        } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED) {
-                return Optional.empty();
-            }
-            throw refused;
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.ExpansionMemory;
+import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Link;
 import io.surestate.api.v1.Nic;
@@ -8,6 +9,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
 import java.util.ArrayList;
@@ -19,19 +21,21 @@ import java.util.Map;
 public final class TopologyTree {
     private final String label;
     private final Map<String, TopologyTree> branches = new LinkedHashMap<>();
+    private final ShownDomains shown;
 
-    private TopologyTree(String label) {
+    private TopologyTree(String label, ShownDomains shown) {
+        this.shown = shown;
         this.label = label;
     }
 
     /** Nodes outside any domain appear at the top level. */
     public static TopologyTree of(List<NodeLists.Entry> nodes) {
-        return of(nodes, Map.of());
+        return of(nodes, Map.of(), ShownDomains.NONE);
     }
 
     /** @param readings of nodes by name; a node without one is shown as it is described */
-    static TopologyTree of(List<NodeLists.Entry> nodes, Map<String, Telemetry> readings) {
-        TopologyTree top = new TopologyTree("");
+    static TopologyTree of(List<NodeLists.Entry> nodes, Map<String, Telemetry> readings, ShownDomains shown) {
+        TopologyTree top = new TopologyTree("", shown);
         for (NodeLists.Entry entry : nodes) {
             TopologyTree at = top.within(entry.node().getSpec().getDomainsList());
             Telemetry reading = readings.getOrDefault(entry.node().getName(), Telemetry.getDefaultInstance());
@@ -50,14 +54,17 @@ public final class TopologyTree {
 
     private TopologyTree within(List<Domain> domains) {
         TopologyTree at = this;
-        for (Domain domain : domains) {
-            at = at.branch(domain.getLevel() + " " + domain.getName());
+        for (int depth = 1; depth <= domains.size(); depth++) {
+            Domain domain = domains.get(depth - 1);
+            String due = shown.due(DomainNames.text(domains.subList(0, depth)));
+            at = at.branch(domain.getLevel() + " " + shown.names().in(domain.getName())
+                    + (due.isEmpty() ? "" : "  due for service: " + due));
         }
         return at;
     }
 
     private TopologyTree branch(String name) {
-        return branches.computeIfAbsent(name, TopologyTree::new);
+        return branches.computeIfAbsent(name, first -> new TopologyTree(name, shown));
     }
 
     private static String headline(NodeLists.Entry entry) {

@@ -1,7 +1,6 @@
 package io.surestate.command.cluster;
 
 import io.surestate.api.Words;
-import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.CordonNodesRequest;
@@ -103,7 +102,8 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
         }
     }
 
-    private static Optional<NodeStatus> status(Session session, String node) {
+    /** Returns the status of a node, or empty if it is unknown. */
+    public static Optional<NodeStatus> status(Session session, String node) {
         try {
             return Optional.of(session.call(
                             NodesGrpc.getGetNodeMethod(),
@@ -118,16 +118,11 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
         }
     }
 
-    /** The first node uses the given request id, and the others append their index to it. */
     private void oneByOne(Session session, List<String> nodes, String requestId, Optional<Listener> listener) {
-        String suffix = "." + (nodes.size() - 1);
-        if (nodes.size() > 1 && requestId.length() + suffix.length() > ApiLimits.REQUEST_ID_CHARS_MAX) {
-            throw CliException.usage("--request-id: " + requestId + " (expected: " + suffix.length()
-                    + " characters less, each node's number is added)");
-        }
+        List<String> ids = NodeRequestIds.of(requestId, nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
             String node = nodes.get(i);
-            RequestHeader header = session.header(requestId.isEmpty() || i == 0 ? requestId : requestId + "." + i);
+            RequestHeader header = session.header(ids.get(i));
             if (closes) {
                 CordonNodeResponse reply = session.call(
                         NodesGrpc.getCordonNodeMethod(),

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that name domains, for the commands that take nodes. */
@@ -35,13 +36,24 @@ public final class DomainOption {
         return !domains.isEmpty() || !neighbors.isEmpty();
     }
 
+    /** Returns the values of these options. */
+    public List<String> typed() {
+        return Stream.concat(domains.stream(), neighbors.stream()).toList();
+    }
+
     /** Returns the members of the domains, each once, and warns if there may be others. */
     public List<Node> nodes(CliContext context, Session session) {
-        if (!isGiven()) {
-            return List.of();
-        }
-        List<Node> all =
-                NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
+        return isGiven()
+                ? nodes(
+                        context,
+                        NodeLists.all(session).stream()
+                                .map(NodeLists.Entry::node)
+                                .toList())
+                : List.of();
+    }
+
+    /** Does the same for a caller that has read all nodes of the cluster. */
+    public List<Node> nodes(CliContext context, List<Node> all) {
         long unknown = all.stream()
                 .filter(node -> node.getStatus().hasPoolMember()
                         && node.getStatus().getState() == NodeState.NODE_STATE_PLANNED

@@ -109,6 +109,12 @@ public interface NodeLimits {
     /** So many topology domains have metrics of their own. The others share one series for each level. */
     int DOMAINS_IN_METRICS_MAX = 2_000;
 
+    /** The metrics name the jobs of so many lost domains. */
+    int LOST_DOMAINS_WITH_JOBS_MAX = 20;
+
+    /** The metrics name so many jobs of one lost domain. */
+    int JOBS_OF_LOST_DOMAIN_MAX = 20;
+
     /** So many topology levels have metrics of their own. */
     int LEVELS_IN_METRICS_MAX = 16;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,15 @@ class ShortNamesTest {
         assertThat(domains.shortNames().of("rack=r7")).isEqualTo("r7");
         assertThat(domains.nodes("r7")).extracting(Node::getName).containsExactly("a1");
         assertThat(domains.nodes("nvlink=r7")).extracting(Node::getName).containsExactly("b1");
+    }
+
+    @Test
+    void aClientRestoresTheNamesFromAReply() {
+        ShortNames names = ShortNames.ofPaths(Map.of("rack=r7/nvlink=" + id(0), "nvlink=r7", "nvlink=" + id(1), ""));
+
+        assertThat(names.in(id(0) + " " + id(1) + " " + id(0).replace(".32766", "")))
+                .isEqualTo("r7 " + id(1) + " r7");
+        assertThat(names.idOf("r7")).isEqualTo(id(0));
     }
 
     @Test

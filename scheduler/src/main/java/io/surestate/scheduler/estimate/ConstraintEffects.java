@@ -303,7 +303,7 @@ final class ConstraintEffects {
         effects.add(ConstraintEffect.newBuilder()
                 .setConstraint(constraint)
                 .setGroup(group)
-                .setDetail(detail)
+                .setDetail(state.shortNames().in(detail))
                 .setExcludedNodes(excluded)
                 .build());
     }

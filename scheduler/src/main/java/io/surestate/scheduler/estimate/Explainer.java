@@ -419,7 +419,8 @@ public final class Explainer {
             return Stream.of(
                     fabric.isEmpty()
                             ? "new hardware: it does not fit the empty cluster"
-                            : "a change of the NVLink fabric, or else new hardware: " + fabric);
+                            : "a change of the NVLink fabric, or else new hardware: "
+                                    + state.shortNames().in(fabric));
         }
         Optional<DomainAccount.Shortage> lasting = effects.lastingShortage(job);
         if (lasting.isPresent()) {

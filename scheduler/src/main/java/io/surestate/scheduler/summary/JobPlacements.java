@@ -5,7 +5,9 @@ import io.surestate.api.HostRanges;
 import io.surestate.api.field.Spreads;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.DueService;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobDomain;
 import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Task;
@@ -37,6 +39,16 @@ public final class JobPlacements {
 
     /** Returns nothing unless one of the tasks is in a domain. */
     public Optional<JobPlacement> of(ClusterState state, Job job, List<Task> tasks) {
+        return of(state, job, tasks, nodes -> Optional.empty());
+    }
+
+    /** Also says which nodes of a live job are due for service at this timestamp. */
+    public Optional<JobPlacement> of(ClusterState state, Job job, List<Task> tasks, long now) {
+        return of(state, job, tasks, new DueServices(state, now)::of);
+    }
+
+    private Optional<JobPlacement> of(
+            ClusterState state, Job job, List<Task> tasks, Function<List<String>, Optional<DueService>> due) {
         boolean live = job.getStatus().getFinishedMillis() == 0;
         List<Task> placed = tasks.stream()
                 .filter(task -> live
@@ -72,6 +84,14 @@ public final class JobPlacements {
                     .forEach(placement::addViolations);
         }
         if (live) {
+            for (JobDomain.Builder domain : placement.getDomainsBuilderList()) {
+                due.apply(byPath.getOrDefault(domain.getPath(), List.of()).stream()
+                                .map(Task::getNode)
+                                .distinct()
+                                .toList())
+                        .filter(any -> !domain.getPath().isEmpty())
+                        .ifPresent(domain::setDue);
+            }
             NvlinkWarnings.ofChannel(state, job)
                     .filter(split -> placement.getViolationsCount() < VIOLATIONS_MAX)
                     .ifPresent(placement::addViolations);

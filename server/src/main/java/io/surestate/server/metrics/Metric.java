@@ -178,6 +178,33 @@ public enum Metric {
             "Nodes of the largest gang that would start in a topology domain now",
             "level",
             "domain"),
+    DOMAIN_NAME(
+            Type.GAUGE,
+            "cluster_domain_name",
+            "Always 1; the label name is the short name of a topology domain",
+            "level",
+            "domain",
+            "name"),
+    DOMAIN_DUE(
+            Type.GAUGE,
+            "cluster_domain_due_nodes",
+            "Nodes of a topology domain that are due for service",
+            "level",
+            "domain"),
+    DOMAIN_LOST_NODE(
+            Type.GAUGE,
+            "cluster_domain_lost_node",
+            "1 for each lost node of an innermost domain that has lost several nodes, and at least half of those that are not fenced",
+            "domain",
+            "name",
+            "node"),
+    DOMAIN_LOST_JOB(
+            Type.GAUGE,
+            "cluster_domain_lost_job",
+            "1 for each of the 20 largest jobs that such a domain's lost nodes held, in at most 20 domains",
+            "name",
+            "tenant",
+            "job_name"),
     TENANT_ALLOCATED(
             Type.GAUGE,
             "cluster_tenant_allocated",

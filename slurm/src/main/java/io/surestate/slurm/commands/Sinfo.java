@@ -45,8 +45,8 @@ final class Sinfo extends SlurmCommand {
     /** These are Slurm's node states. No node has some of them, but scripts filter by them. */
     private static final List<String> STATES = Values.list("""
             all, allocated, blocked, cloud, completing, down, drained, draining, drng, failing, future, futr, idle,
-            invalid, maintenance, mixed, no_respond, npc, perfctrs, planned, power_down, power_up, powered_down,
-            powering_down, powering_up, reboot_issued, reboot_requested, reserved, resv, unknown
+            invalid, maintenance, mixed, no_respond, npc, perfctrs, planned, plnd, power_down, power_up,
+            powered_down, powering_down, powering_up, reboot_issued, reboot_requested, reserved, resv, unknown
             """);
 
     Sinfo(CliContext context, Connection connection) {
@@ -222,7 +222,8 @@ final class Sinfo extends SlurmCommand {
                 || ("allocated".startsWith(state) && node.usage().getAllocations() > 0)
                 || (state.startsWith("no") && NodeColumns.state(node).equals("down"))
                 || NodeColumns.power(node).startsWith(state)
-                || ((state.equals("resv") || "reserved".startsWith(state)) && facts.isReserved(node));
+                || ((state.equals("resv") || "reserved".startsWith(state)) && facts.isReserved(node))
+                || ((state.equals("plnd") || "planned".startsWith(state)) && facts.isPlanned(node));
     }
 
     /** The columns of names are as wide as the longest. Only strict Slurm mode has all the columns of {@code --long}. */

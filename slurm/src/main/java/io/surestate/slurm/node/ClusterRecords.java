@@ -3,6 +3,8 @@ package io.surestate.slurm.node;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobClass;
@@ -212,6 +214,8 @@ public final class ClusterRecords {
      * @param named is a domain or a node, or empty for all
      */
     public static List<String> topology(List<NodeLists.Entry> nodes, String named) {
+        ShortNames names =
+                new DomainNames(nodes.stream().map(NodeLists.Entry::node).toList()).shortNames();
         Map<List<Domain>, Switch> switches = new LinkedHashMap<>();
         for (NodeLists.Entry entry : nodes) {
             List<Domain> path = entry.node().getSpec().getDomainsList();
@@ -229,6 +233,7 @@ public final class ClusterRecords {
         return switches.values().stream()
                 .filter(one -> named.isEmpty()
                         || one.name().equals(named)
+                        || names.in(one.name()).equals(named)
                         || one.nodes().contains(named))
                 .sorted(Comparator.comparingInt(Switch::level).thenComparing(one -> Columns.sortable(one.name())))
                 .map(one -> "SwitchName=" + one.name() + " Level=" + one.level() + " LinkSpeed=1 Nodes="

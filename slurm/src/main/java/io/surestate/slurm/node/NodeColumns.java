@@ -119,6 +119,9 @@ public final class NodeColumns {
 
     private static List<String> furtherFlags(NodeRow row) {
         List<String> flags = new ArrayList<>(row.isReserved() ? List.of("RESERVED") : List.of());
+        if (row.isPlanned()) {
+            flags.add("PLANNED");
+        }
         if (!power(row.first()).isEmpty()) {
             flags.add(power(row.first()).toUpperCase(Locale.ROOT));
         }
@@ -240,11 +243,13 @@ public final class NodeColumns {
         columns.add(
                 "T StateLong",
                 "STATE",
-                row -> (row.isReserved() ? "reserved" : state(row.first())) + powerSuffix(row.first()));
+                row -> (row.isReserved() ? "reserved" : row.isPlanned() ? "planned" : state(row.first()))
+                        + powerSuffix(row.first()));
         columns.add(
                 "t StateCompact",
                 "STATE",
-                row -> (row.isReserved() ? "resv" : shortState(row.first())) + powerSuffix(row.first()));
+                row -> (row.isReserved() ? "resv" : row.isPlanned() ? "plnd" : shortState(row.first()))
+                        + powerSuffix(row.first()));
         columns.add(
                 "State",
                 "STATE",
@@ -350,12 +355,22 @@ public final class NodeColumns {
     public static Optional<String> reason(NodeLists.Entry entry) {
         NodeStatus status = entry.node().getStatus();
         return isAvailable(entry)
-                ? withheldDevices(entry).map(condition -> condition.getName() + ": " + condition.getReason())
+                ? withheldDevices(entry)
                 : Optional.of(status.hasCordon() ? status.getCordon().getReason() : status.getReason());
     }
 
-    /** Returns a condition under which no task can use any device of the node. */
-    private static Optional<NodeCondition> withheldDevices(NodeLists.Entry entry) {
+    /** Returns why no task can use any device of the node. */
+    private static Optional<String> withheldDevices(NodeLists.Entry entry) {
+        return blockingCondition(entry)
+                .map(condition -> condition.getName() + ": " + condition.getReason())
+                .or(() -> entry.node().getStatus().getQuarantinedList().stream()
+                        .findFirst()
+                        .filter(any -> entry.usage().getDevicesQuarantined()
+                                >= entry.usage().getDevicesTotal())
+                        .map(first -> "quarantined: " + first.getReason()));
+    }
+
+    private static Optional<NodeCondition> blockingCondition(NodeLists.Entry entry) {
         if (entry.node().getStatus().getConditionsCount() == 0) {
             return Optional.empty();
         }

@@ -11,8 +11,10 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.WithheldCause;
 import io.surestate.client.SurestateException;
 import io.surestate.command.cluster.NodeLists;
+import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.SlurmMode;
@@ -31,6 +33,7 @@ public final class NodeFacts {
     private final Supplier<ClusterMeta> meta;
     private final Supplier<Map<String, HostReading>> readings;
     private final Supplier<Set<String>> reserved;
+    private final Supplier<Set<String>> planned;
 
     public NodeFacts(Session session, Map<String, String> environment, long nowMillis) {
         this.environment = environment;
@@ -38,6 +41,16 @@ public final class NodeFacts {
         meta = Suppliers.memoize(() -> session.status().getMeta());
         readings = Suppliers.memoize(() -> readings(session));
         reserved = Suppliers.memoize(() -> reservedNodes(session, nowMillis));
+        planned = Suppliers.memoize(() -> plannedNodes(session));
+    }
+
+    private static Set<String> plannedNodes(Session session) {
+        return ShownDomains.summary(session).stream()
+                .flatMap(summary -> summary.getWithheldList().stream())
+                .filter(nodes -> nodes.getCause() == WithheldCause.WITHHELD_CAUSE_BACKFILL
+                        || nodes.getCause() == WithheldCause.WITHHELD_CAUSE_PREALLOCATION)
+                .flatMap(nodes -> nodes.getNodesList().stream())
+                .collect(Collectors.toSet());
     }
 
     private static Map<String, HostReading> readings(Session session) {
@@ -84,6 +97,12 @@ public final class NodeFacts {
     public boolean isReserved(NodeLists.Entry entry) {
         return NodeColumns.state(entry).equals("idle")
                 && reserved.get().contains(entry.node().getName());
+    }
+
+    /** Returns whether a node is idle, and the queue keeps it for a job that waits or recurs. */
+    public boolean isPlanned(NodeLists.Entry entry) {
+        return NodeColumns.state(entry).equals("idle")
+                && planned.get().contains(entry.node().getName());
     }
 
     SlurmMode mode() {

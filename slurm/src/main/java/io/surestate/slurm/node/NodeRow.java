@@ -24,6 +24,10 @@ public record NodeRow(List<NodeLists.Entry> nodes, NodeFacts facts) {
         return facts.isReserved(first());
     }
 
+    boolean isPlanned() {
+        return facts.isPlanned(first());
+    }
+
     public NodeLists.Entry first() {
         return nodes.get(0);
     }

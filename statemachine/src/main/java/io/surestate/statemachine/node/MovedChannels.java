@@ -47,8 +47,7 @@ final class MovedChannels {
                 .forEach(tasks -> Evacuation.now(
                         txn,
                         tasks,
-                        "node " + name + " has joined NVLink domain " + domain
-                                + ", where another job has its IMEX channel"));
+                        "node " + name + " has joined another NVLink domain, where another job has its IMEX channel"));
     }
 
     /** Notes in the allocation where its node is, and returns whether that is another cluster UUID than before. */

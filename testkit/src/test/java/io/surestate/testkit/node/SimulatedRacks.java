@@ -60,6 +60,11 @@ final class SimulatedRacks implements AutoCloseable {
         }
     }
 
+    /** Makes a tray fall silent. */
+    void switchOff(int tray) throws IOException {
+        Files.createFile(Files.createDirectories(fabric.resolveSibling("down")).resolve(FakeNodes.name(tray)));
+    }
+
     static void eventually(ThrowingRunnable assertion) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(250)).untilAsserted(assertion);
     }

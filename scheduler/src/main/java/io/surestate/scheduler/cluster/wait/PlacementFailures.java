@@ -119,13 +119,11 @@ final class PlacementFailures {
         List<Window> closed = failure.limits().closed();
         List<Window> blamed =
                 closed.stream().filter(window -> isBlamed(window, found.code())).toList();
-        return Optional.of(
-                found.fragmentation().map(kind -> kind.describe() + "; ").orElse("")
-                        + channelReason(entry.requests().key.channel(), found.code())
-                        + reason(entry, scope, blamed, found.shortage())
-                        + (blamed.isEmpty() && !closed.isEmpty()
-                                ? "; besides, " + new ReservationFilter(closed).reason()
-                                : ""));
+        String text = found.fragmentation().map(kind -> kind.describe() + "; ").orElse("")
+                + channelReason(entry.requests().key.channel(), found.code())
+                + reason(entry, scope, blamed, found.shortage())
+                + (blamed.isEmpty() && !closed.isEmpty() ? "; besides, " + new ReservationFilter(closed).reason() : "");
+        return Optional.of(tracker.state().shortNames().in(text));
     }
 
     /** A named channel that has no domain yet excludes few nodes, so it is mentioned only if it is to blame. */

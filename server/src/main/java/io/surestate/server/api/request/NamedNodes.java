@@ -1,8 +1,12 @@
 package io.surestate.server.api.request;
 
+import io.surestate.api.Supernodes;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Members;
 import io.surestate.api.v1.Node;
 import io.surestate.server.api.Problems;
 import io.surestate.statemachine.state.ClusterState;
@@ -45,6 +49,36 @@ public final class NamedNodes {
                         .addAllNodes(resolve(reservation.getNodesList(), any -> true))
                         .build()
                 : reservation;
+    }
+
+    /** A reservation gets the nodes of its domains. A budget or a fabric pool gets the id of an NVLink domain instead of its name. */
+    public ConfigResource resolve(ConfigResource resource) {
+        if (!namesDomain(resource)) {
+            return resource;
+        }
+        ConfigResource.Builder resolved = resource.toBuilder();
+        if (resource.hasReservation()) {
+            return resolved.setReservation(resolve(resource.getReservation())).build();
+        }
+        Members.Builder members = resource.hasBudget()
+                ? resolved.getBudgetBuilder().getMembersBuilder()
+                : resolved.getFabricpoolBuilder().getMembersBuilder();
+        for (Domain.Builder domain : members.getDomainBuilderList()) {
+            if (domain.getLevel().equals(Supernodes.NVLINK)) {
+                domain.setName(state.shortNames().idOf(domain.getName()));
+            }
+        }
+        return resolved.build();
+    }
+
+    /** Returns whether {@link #resolve(ConfigResource)} may change the resource. */
+    public static boolean namesDomain(ConfigResource resource) {
+        return hasDomain(resource.getReservation().getNodesList())
+                || Stream.of(
+                                resource.getBudget().getMembers(),
+                                resource.getFabricpool().getMembers())
+                        .flatMap(members -> members.getDomainList().stream())
+                        .anyMatch(domain -> domain.getLevel().equals(Supernodes.NVLINK));
     }
 
     private Stream<Node> members(String domain) {

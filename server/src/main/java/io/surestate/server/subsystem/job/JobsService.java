@@ -377,7 +377,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 ? pool.submit(
                         "placement",
                         () -> placements
-                                .of(view.state(), reply.getJob(), tasks)
+                                .of(view.state(), reply.getJob(), tasks, System.currentTimeMillis())
                                 .map(reply::setPlacement)
                                 .orElse(reply))
                 : CompletableFuture.completedFuture(reply);

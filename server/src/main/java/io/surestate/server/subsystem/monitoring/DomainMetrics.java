@@ -29,6 +29,9 @@ final class DomainMetrics {
             samples.add(Metric.DOMAIN_DEVICES, domain.getReserved(), level, path, "reserved");
             samples.add(Metric.DOMAIN_DEVICES, domain.getOutOfService(), level, path, "out_of_service");
             samples.add(Metric.DOMAIN_DEVICES, domain.getFree(), level, path, "free");
+            samples.raise(
+                    Metric.DOMAIN_NAME, 1, level, path, path.equals(LabelLimit.OTHERS) ? path : domain.getShortName());
+            samples.add(Metric.DOMAIN_DUE, domain.getDue().getNodes(), level, path);
             samples.raise(Metric.DOMAIN_LARGEST_GANG, domain.getLargestGang().getNodes(), level, path);
         }
     }

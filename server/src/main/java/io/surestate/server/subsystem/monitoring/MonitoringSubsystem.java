@@ -20,6 +20,7 @@ public record MonitoringSubsystem(
     public void start() {
         server.meters().collect(replica::sample);
         SchedulerMetrics.export(server.meters(), scheduler, this::leads);
+        LostDomainMetrics lost = new LostDomainMetrics();
         server.meters().collect(samples -> {
             if (leads()) {
                 Set<String> reachable = server.log().reachable();
@@ -29,6 +30,7 @@ public record MonitoringSubsystem(
                 samples.add(Metric.SERVERS_REACHABLE, (double) voters);
                 NodeMetrics.sample(state(), samples);
                 DomainMetrics.sample(state(), topology, samples);
+                lost.sample(server.controllers().views().newest(), samples);
                 TenantMetrics.sample(state(), System.currentTimeMillis(), samples);
             }
         });

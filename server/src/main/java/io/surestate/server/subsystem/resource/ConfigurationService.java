@@ -67,28 +67,20 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         });
     }
 
-    /** Continues with the resources, in whose reservations each domain is replaced by its nodes. */
+    /** Continues with the resources, in which the names of domains are resolved. */
     private <R> CompletableFuture<R> withDomainsResolved(
             List<ConfigResource> given, Function<List<ConfigResource>, CompletableFuture<R>> next) {
-        if (given.stream()
-                .noneMatch(resource ->
-                        NamedNodes.hasDomain(resource.getReservation().getNodesList()))) {
+        if (given.stream().noneMatch(NamedNodes::namesDomain)) {
             return next.apply(given);
         }
-        Problems.range(
-                "reservations",
-                given.stream().filter(ConfigResource::hasReservation).count(),
-                1,
-                SchedulingLimits.RESERVATIONS_MAX);
+        long reservations =
+                given.stream().filter(ConfigResource::hasReservation).count();
+        if (reservations > 0) {
+            Problems.range("reservations", reservations, 1, SchedulingLimits.RESERVATIONS_MAX);
+        }
         return reads.linearizable().thenCompose(Callers.bound(view -> {
             NamedNodes nodes = new NamedNodes(view.state());
-            return next.apply(given.stream()
-                    .map(resource -> resource.hasReservation()
-                            ? resource.toBuilder()
-                                    .setReservation(nodes.resolve(resource.getReservation()))
-                                    .build()
-                            : resource)
-                    .toList());
+            return next.apply(given.stream().map(nodes::resolve).toList());
         }));
     }
 

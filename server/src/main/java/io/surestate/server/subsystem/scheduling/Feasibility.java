@@ -145,7 +145,7 @@ public final class Feasibility {
                             + (request.oversized().isEmpty()
                                     ? ""
                                     : new OversizedNodesFilter(request.oversized()).reason() + "; on the other nodes, ")
-                            + schedule.reasons().get("job")
+                            + state.shortNames().in(schedule.reasons().getOrDefault("job", ""))
                             + " (expected: a smaller request, or --allow-future to wait for such hardware)"));
         }
     }
