@@ -12,6 +12,7 @@ import io.surestate.api.v1.DrainWait;
 import io.surestate.api.v1.FenceNodeRequest;
 import io.surestate.api.v1.FreezeRequest;
 import io.surestate.api.v1.FreezeResponse;
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.GetNodeResponse;
 import io.surestate.api.v1.ListNodesRequest;
@@ -123,6 +124,16 @@ class NodeCommandsTest extends CommandFixture {
                 .isEqualTo("node-a is drained: nothing is left on it\n");
         assertThat(run("node", "drain", "node-a", "--deadline", "soon").code()).isEqualTo(2);
         assertThat(run("node", "undrain", "node-a").out()).contains("no longer drained");
+    }
+
+    @Test
+    void saysWhyADrainRaisesTheAttemptOfAnElasticGang() {
+        GetJobResponse.Builder reply = Samples.running().toBuilder();
+        reply.getJobBuilder().getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
+        cluster.jobs.clear();
+        cluster.jobs.add(reply.build());
+
+        assertThat(run("job", "get", "count-up").out()).contains("each task that left the running gang added 1");
     }
 
     @Test

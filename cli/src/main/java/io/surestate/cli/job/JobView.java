@@ -188,7 +188,11 @@ final class JobView {
                 + times(", lost a node ", status.getNodeLosses())
                 + times(", preempted ", status.getPreemptions())
                 + times(", moved ", status.getMoves())
-                + times(", requeued ", status.getRequeues());
+                + times(", requeued ", status.getRequeues())
+                + (status.getAttempt() > 1
+                                && job.getSpec().getGroupsList().stream().anyMatch(GroupSize::elastic)
+                        ? "; each task that left the running gang added 1"
+                        : "");
     }
 
     /** Empty for a count of zero. */

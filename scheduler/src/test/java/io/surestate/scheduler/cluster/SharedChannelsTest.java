@@ -128,7 +128,7 @@ class SharedChannelsTest {
                 .singleElement()
                 .asString()
                 .startsWith("condition nvlink-fabric on a");
-        String partitioned = "1 rack partitioned (" + rack + " into 2 cliques)";
+        String partitioned = "1 rack partitioned (nvl-a1 into 2 cliques)";
         assertThat(cluster.reason("whole")).contains(partitioned);
         assertThat(Explainer.explain(cluster.snapshot("whole"), cluster.live("whole"))
                         .getWaitsForList())
