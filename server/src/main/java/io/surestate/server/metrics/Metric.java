@@ -165,6 +165,11 @@ public enum Metric {
             "resource"),
     CLUSTER_ALLOCATED(
             Type.GAUGE, "cluster_allocated", "What allocations hold of these resources, on any node", "resource"),
+    CLUSTER_CAPACITY_ALLOCATED(
+            Type.GAUGE,
+            "cluster_capacity_allocated",
+            "The part of the capacity that allocations hold, without what they hold on silent nodes",
+            "resource"),
     DOMAIN_DEVICES(
             Type.GAUGE,
             "cluster_domain_devices",

@@ -14,6 +14,8 @@ import io.surestate.server.metrics.Samples;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.PendingJob;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Sums up capacity, allocations and the queue of a state, by resource and tenant. Pure. */
 final class TenantMetrics {
@@ -49,15 +51,13 @@ final class TenantMetrics {
 
     private static void sampleNode(NodeEntry entry, QuotaMeter meter, LabelLimit tenants, Samples samples) {
         NodeSpec spec = entry.node().getSpec();
-        meter.capacity(spec).amounts().forEach((resource, amount) -> {
-            samples.add(Metric.CLUSTER_CAPACITY, entry.ready() ? whole(resource, amount) : 0, resource);
-            samples.add(Metric.CLUSTER_ALLOCATED, 0, resource);
-        });
+        Map<String, Double> held = new HashMap<>();
         for (Allocation allocation : entry.allocations()) {
             // A nomination claims what another allocation still holds.
             if (allocation.getState() != AllocationState.ALLOCATION_STATE_NOMINATED) {
                 meter.of(allocation.getClaim(), spec).amounts().forEach((resource, amount) -> {
                     samples.add(Metric.CLUSTER_ALLOCATED, whole(resource, amount), resource);
+                    held.merge(resource, whole(resource, amount), Double::sum);
                     samples.add(
                             Metric.TENANT_ALLOCATED,
                             whole(resource, amount),
@@ -66,6 +66,14 @@ final class TenantMetrics {
                 });
             }
         }
+        meter.capacity(spec).amounts().forEach((resource, amount) -> {
+            double capacity = entry.ready() ? whole(resource, amount) : 0;
+            samples.add(Metric.CLUSTER_CAPACITY, capacity, resource);
+            samples.add(Metric.CLUSTER_ALLOCATED, 0, resource);
+            // Allocations also hold more than the capacity on a node that has lost hardware.
+            samples.add(
+                    Metric.CLUSTER_CAPACITY_ALLOCATED, Math.min(capacity, held.getOrDefault(resource, 0.0)), resource);
+        });
     }
 
     /** Cores and devices are counted in thousandths. */

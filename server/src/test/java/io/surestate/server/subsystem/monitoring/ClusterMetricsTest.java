@@ -8,6 +8,7 @@ import io.surestate.api.v1.Hello;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RegisterNode;
+import io.surestate.log.v1.SuspectNode;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.metrics.Samples;
@@ -48,6 +49,24 @@ class ClusterMetricsTest {
         assertThat(samples.value(Metric.CLUSTER_DEVICES, "gpu", "G", "free")).isEqualTo(1);
         assertThat(samples.value(Metric.CLUSTER_DEVICES, "gpu", "G", "unavailable"))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void whatASilentNodeHoldsIsNoPartOfTheCapacity() {
+        register("a", "");
+        register("b", "");
+        server.submit(LoneServer.job("both", 2, 3_000));
+        server.advance(100);
+        commit(Envelope.newBuilder()
+                .setSuspectNode(SuspectNode.newBuilder()
+                        .setNode("b")
+                        .setEpoch(server.node("b").getStatus().getEpoch())));
+
+        TenantMetrics.sample(server.state(), 0, samples);
+
+        assertThat(samples.value(Metric.CLUSTER_CAPACITY, "cpu")).isEqualTo(4);
+        assertThat(samples.value(Metric.CLUSTER_ALLOCATED, "cpu")).isEqualTo(6);
+        assertThat(samples.value(Metric.CLUSTER_CAPACITY_ALLOCATED, "cpu")).isEqualTo(3);
     }
 
     @Test
