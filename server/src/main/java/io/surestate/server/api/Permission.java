@@ -22,7 +22,7 @@ public enum Permission {
     READ("admin operator scheduler user member portal viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
             Accounting/ListUsageSums Accounting/GetLosses Accounting/GetHistoryReach
-            Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
+            Nodes/GetNode Nodes/GetNodeTotals Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob Sizes/GetJobSizes
             Scheduling/GetTopology Forecasts/GetForecast Regions/ListRegions Endpoints/ListEndpoints

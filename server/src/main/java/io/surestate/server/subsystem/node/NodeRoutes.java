@@ -24,7 +24,7 @@ final class NodeRoutes {
     static List<Route<?, ?>> all() {
         return List.of(
                 new Route<>("GET /v1/nodes", NodesGrpc.getListNodesMethod(), "List nodes")
-                        .bind("filter.states", "filter.name_prefix", "filter.budget")
+                        .bind("filter.states", "filter.name_prefix", "filter.budget", "filter.without_hardware")
                         .returns(NodesPage.getDescriptor(), Representations::nodes),
                 new Route<>("GET /v1/nodes/{node}", NodesGrpc.getGetNodeMethod(), "Get a node")
                         .bind("node=name")
@@ -91,8 +91,9 @@ final class NodeRoutes {
                         .bind("node=name")
                         .takes(Route.Body.ARGUMENTS)
                         .returns(Node.getDescriptor(), LabelNodeResponse::getNode),
+                new Route<>("GET /v1/node-totals", NodesGrpc.getGetNodeTotalsMethod(), "Sum up the ready nodes"),
                 new Route<>("GET /v1/telemetry", NodesGrpc.getListTelemetryMethod(), "List node telemetry")
-                        .bind("node=name")
+                        .bind("node=name", "brief")
                         .returns(TelemetryPage.getDescriptor(), Representations::telemetry));
     }
 }

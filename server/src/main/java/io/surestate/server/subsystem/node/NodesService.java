@@ -16,6 +16,8 @@ import io.surestate.api.v1.FenceNodeRequest;
 import io.surestate.api.v1.FenceNodeResponse;
 import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.GetNodeResponse;
+import io.surestate.api.v1.GetNodeTotalsRequest;
+import io.surestate.api.v1.GetNodeTotalsResponse;
 import io.surestate.api.v1.LabelNodeRequest;
 import io.surestate.api.v1.LabelNodeResponse;
 import io.surestate.api.v1.ListNodesRequest;
@@ -56,6 +58,7 @@ import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.server.subsystem.node.session.RefusedAgents;
+import io.surestate.server.subsystem.node.telemetry.BriefTelemetry;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -70,6 +73,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** The Nodes gRPC service: nodes, their free resources and telemetry, and operator commands. */
 public final class NodesService extends NodesGrpc.NodesImplBase {
@@ -300,6 +304,17 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     }
 
     @Override
+    public void getNodeTotals(GetNodeTotalsRequest request, StreamObserver<GetNodeTotalsResponse> caller) {
+        Replies.read(caller, () -> {
+            return leader.leading()
+                    ? reads.linearizable()
+                            .thenApply(
+                                    view -> NodeTotals.of(view.state().nodes(), NodesService::usage, telemetry::last))
+                    : leader.unary(NodesGrpc.getGetNodeTotalsMethod(), request);
+        });
+    }
+
+    @Override
     public void listRefusedAgents(ListRefusedAgentsRequest request, StreamObserver<ListRefusedAgentsResponse> caller) {
         Replies.read(caller, () -> {
             return leader.leading()
@@ -312,14 +327,15 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     private ListTelemetryResponse telemetry(ListTelemetryRequest request) {
         ListTelemetryResponse.Builder reply = ListTelemetryResponse.newBuilder();
+        UnaryOperator<NodeTelemetry> shown = request.getBrief() ? BriefTelemetry::of : UnaryOperator.identity();
         if (!request.getName().isEmpty()) {
-            telemetry.reported(request.getName()).ifPresent(reply::addNodes);
+            telemetry.reported(request.getName()).map(shown).ifPresent(reply::addNodes);
             return reply.build();
         }
         int requested = request.getPage().getSize();
         int size = requested == 0 ? ApiLimits.PAGE_SIZE_DEFAULT : requested;
         List<NodeTelemetry> nodes = telemetry.after(request.getPage().getToken(), size);
-        reply.addAllNodes(nodes);
+        nodes.stream().map(shown).forEach(reply::addNodes);
         if (nodes.size() == size) {
             // The name itself: such a list is of no revision that could be kept.
             reply.setPage(

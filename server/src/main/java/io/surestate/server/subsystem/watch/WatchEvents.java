@@ -61,9 +61,12 @@ final class WatchEvents {
     }
 
     private static Iterator<WatchEvent> ofNode(NodeEntry entry, WatchScope scope) {
-        Stream<WatchEvent> node = Stream.of(entry.node()).filter(scope::passes).map(WatchEvents::event);
-        Stream<WatchEvent> held =
-                entry.allocations().stream().filter(scope::passes).map(WatchEvents::event);
+        Stream<WatchEvent> node =
+                Stream.of(entry.node()).filter(scope::passes).map(scope::shown).map(WatchEvents::event);
+        Stream<WatchEvent> held = entry.allocations().stream()
+                .filter(scope::passes)
+                .map(scope::shown)
+                .map(WatchEvents::event);
         return Stream.concat(node, held).iterator();
     }
 
@@ -153,7 +156,7 @@ final class WatchEvents {
 
         @Override
         public Iterator<WatchEvent> node(Change.NodePut change) {
-            return one(scope.passes(change.node()), event(change.node()));
+            return one(scope.passes(change.node()), event(scope.shown(change.node())));
         }
 
         @Override
@@ -165,7 +168,7 @@ final class WatchEvents {
 
         @Override
         public Iterator<WatchEvent> allocation(Change.AllocationPut change) {
-            return one(scope.passes(change.allocation()), event(change.allocation()));
+            return one(scope.passes(change.allocation()), event(scope.shown(change.allocation())));
         }
 
         @Override
@@ -173,7 +176,7 @@ final class WatchEvents {
             return one(
                     scope.passes(change.allocation()),
                     WatchEvent.newBuilder()
-                            .setAllocationReleased(change.allocation())
+                            .setAllocationReleased(scope.shown(change.allocation()))
                             .build());
         }
 

@@ -128,11 +128,19 @@ final class WatchScope {
     }
 
     boolean passes(Task task) {
-        return jobs() && onNode(task.getNode()) && ofJob(task.getJobUid()) && passesJobOf(task.getJobUid());
+        return jobs()
+                && !filter.getBrief()
+                && onNode(task.getNode())
+                && ofJob(task.getJobUid())
+                && passesJobOf(task.getJobUid());
     }
 
     boolean passes(JobEvent event) {
-        return jobs() && onNode(event.getNode()) && ofJob(event.getJobUid()) && passesJobOf(event.getJobUid());
+        return jobs()
+                && !filter.getBrief()
+                && onNode(event.getNode())
+                && ofJob(event.getJobUid())
+                && passesJobOf(event.getJobUid());
     }
 
     boolean passes(Node node) {
@@ -158,6 +166,14 @@ final class WatchScope {
     /** Returns as much of a job as the watcher wants. */
     Job shown(Job job) {
         return filter.getJobSummaries() ? SUMMARY.apply(job) : job;
+    }
+
+    Node shown(Node node) {
+        return filter.getBrief() ? BriefObjects.of(node) : node;
+    }
+
+    Allocation shown(Allocation allocation) {
+        return filter.getBrief() ? BriefObjects.of(allocation) : allocation;
     }
 
     /** The object as the watcher may see it; empty = it does not pass. */

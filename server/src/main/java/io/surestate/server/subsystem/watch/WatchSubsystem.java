@@ -43,6 +43,7 @@ public final class WatchSubsystem implements Subsystem {
                                 "filter.label_selector",
                                 "filter.resource_kinds",
                                 "filter.job_summaries",
+                                "filter.brief",
                                 "initial_list",
                                 "stale",
                                 "from_revision",

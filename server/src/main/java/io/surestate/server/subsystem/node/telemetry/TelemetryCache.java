@@ -177,6 +177,11 @@ public final class TelemetryCache implements NodeSignals {
         return Optional.ofNullable(byNode.get(node)).map(ObservedNode::node).orElse(Telemetry.getDefaultInstance());
     }
 
+    /** Returns the newest reading of a node with its devices, or the default instance if none was received. */
+    public Telemetry last(String node) {
+        return Optional.ofNullable(byNode.get(node)).map(ObservedNode::last).orElse(Telemetry.getDefaultInstance());
+    }
+
     /** Why a node should be left, such as {@code 91 °C, at 40 % of its power limit}; empty = it need not. */
     public Optional<String> severePressure(String node) {
         return Optional.ofNullable(severePressure.get(node));
