@@ -108,7 +108,7 @@ class ConsoleOperationsTest {
     @Test
     void theOverviewShowsCapacityAlertsAndTheQueue() throws IOException {
         browser.awaitText(".tiles", "Devices allocated 75 % 96 of 128", "Nodes ready 16", "Jobs running 2 1 waiting");
-        browser.awaitText("#alerts", "Warning Cordoned fake-00015 " + MARKUP);
+        browser.awaitText("#alerts", "Warning Cordoned fake-rack-0 fake-00015 " + MARKUP);
         browser.awaitText(".columns", "large speech 72", "vision");
         browser.screenshot("overview");
     }
@@ -122,12 +122,12 @@ class ConsoleOperationsTest {
                 .json(200);
         try {
             browser.follow("Fabric");
-            browser.awaitText("#domains", "rack=fake-rack-0 128 96 24 8 0 None firmware");
+            browser.awaitText("#domains", "fake-rack-0 due for service 128 96 24 8 0 None firmware");
             browser.awaitText(".legend", "Reserved 24", "Out of service 8");
             assertThat(browser.text(".legend")).doesNotContain("Free");
             browser.screenshot("domains");
             browser.follow("firmware");
-            browser.awaitText("main", "firmware Active", "3: fake-00012");
+            browser.awaitText("main", "firmware Active", "3: fake-[00012-00014]");
         } finally {
             api.post("/v1/resources:delete", "{'resources': [{'kind': 'reservation', 'name': 'firmware'}]}")
                     .json(200);
@@ -141,14 +141,19 @@ class ConsoleOperationsTest {
         browser.follow("Jobs");
         browser.follow("resnet");
         browser.awaitText(
-                "main", "Slurm job id " + JobNumbers.of(uid) + " ", "Domains rack=fake-rack-0 (10 nodes) Split No");
+                "main", "Slurm job id " + JobNumbers.of(uid) + " ", "Domains fake-rack-0 (10 nodes) Split No");
     }
 
     @Test
     void theQueueLeadsToTheExplanation() throws IOException {
         browser.follow("Queue");
-        browser.eventually(() ->
-                assertThat(browser.text("tbody")).containsPattern("1 large speech anonymous 0 72 2h \\w+ in \\d"));
+        browser.eventually(() -> assertThat(browser.text("tbody"))
+                .containsPattern("1 \\d+ large speech anonymous 0 9 72 2h \\w+ in \\d"));
+        browser.eventually(() -> assertThat(browser.text(".below"))
+                .isEqualTo(api.get("/v1/queue?limit=1")
+                        .json(200)
+                        .at("/jobs/0/reason")
+                        .asText()));
         browser.screenshot("queue");
         browser.follow("Explain");
         browser.awaitText(
@@ -279,9 +284,9 @@ class ConsoleOperationsTest {
     @Test
     void sortsByNumbersInBothDirections() {
         browser.follow("Jobs");
-        browser.click("th:nth-child(5) button");
+        browser.click("th:nth-child(9) button");
         browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("whisper", "large", "resnet"));
-        browser.click("th:nth-child(5) button");
+        browser.click("th:nth-child(9) button");
         browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("resnet", "large", "whisper"));
     }
 

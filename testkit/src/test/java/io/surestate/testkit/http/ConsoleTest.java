@@ -187,7 +187,7 @@ class ConsoleTest {
     void showsWhyAJobWaitsAndWhereAGangRuns() throws IOException {
         browser.follow("Jobs");
         browser.awaitText("tbody", "large vision anonymous Pending 70 560");
-        browser.eventually(() -> assertThat(browser.run("return document.querySelector('.clipped')?.title")
+        browser.eventually(() -> assertThat(browser.run("return document.querySelector('.reason')?.title")
                         .asText())
                 .isNotEmpty()
                 .isEqualTo(api.get("/v1/queue?limit=1")
@@ -198,7 +198,7 @@ class ConsoleTest {
         browser.follow("resnet");
         browser.awaitText("main", "12 tasks, 96 devices, 18 cores");
         browser.follow("Show on fabric");
-        browser.awaitText("main", "96 devices on 12 nodes", "resnet 96", "Other jobs 241");
+        browser.awaitText("main", "96 devices on 12 nodes", "resnet 96", "Other jobs 240 + 1 node");
         browser.screenshot("gang");
         browser.open(console + "/#jobs?show=finished");
         browser.awaitText("tbody", "earlier archive anonymous Cancelled");

@@ -2,6 +2,7 @@
 import { post } from './api.js';
 import { errorBox, h, spacer, update } from './dom.js';
 
+const REASON = { id: 'reason', label: 'Reason (optional)', maxLength: 200 };
 const ROLES = {
   submit: ['ADMIN', 'USER', 'MEMBER'],
   hold: ['ADMIN', 'USER', 'MEMBER'],
@@ -44,7 +45,8 @@ export function onSend(form, errors, send) {
  * @param {string} action.effect what will happen
  * @param {string} action.route
  * @param {object} [action.query]
- * @param {object} [action.body]
+ * @param {object | ((values: object) => object)} [action.body] gets the values of the fields; a function arranges them itself
+ * @param {object[]} [action.fields] are the properties of inputs, each with an `id` and a `label`
  * @param {boolean} [action.reason] whether a reason can be given
  * @param {boolean} [action.danger]
  * @param {AbortSignal} signal
@@ -52,16 +54,20 @@ export function onSend(form, errors, send) {
  */
 export function actionButton(action, signal, done) {
   const className = action.danger ? 'danger' : '';
-  return h('button', { className, value: action.route, onclick: () => confirm(action, signal, done) }, action.label);
+  const button = h('button', { className, value: action.route, onclick: () => confirm(action, signal, done) }, action.label);
+  // `update` keeps a button that looks the same, so the button must differ whenever its request does.
+  button.dataset.request = JSON.stringify([action.subject, action.body]);
+  return button;
 }
 
-function confirm({ label, subject, effect, route, query = {}, body, reason, danger }, signal, done) {
+function confirm({ label, subject, effect, route, query = {}, body, fields = [], reason, danger }, signal, done) {
   const errors = errorBox();
-  const text = reason && h('input', { id: 'reason', maxLength: 200, autocomplete: 'off' });
+  const inputs = [...(reason ? [REASON] : []), ...fields].map(({ label: text, ...input }) =>
+    h('label', { className: 'field' }, text, h('input', { ...input, autocomplete: 'off' })));
   const form = h('form', { className: 'stack' },
     h('h2', { id: 'question' }, `${label} ${subject}?`),
     h('p', {}, effect),
-    text && h('label', { className: 'field' }, 'Reason (optional)', text),
+    inputs,
     errors,
     h('div', { className: 'toolbar' }, spacer(),
       h('button', { type: 'button', onclick: () => dialog.close() }, 'Back'),
@@ -69,7 +75,9 @@ function confirm({ label, subject, effect, route, query = {}, body, reason, dang
   const dialog = h('dialog', { className: 'panel', onclose: () => dialog.remove() }, form);
   dialog.setAttribute('aria-labelledby', 'question');
   onSend(form, errors, async (key) => {
-    await post(route, query, { ...body, ...(text && { reason: text.value }) }, key, signal);
+    const values = Object.fromEntries(inputs.map(({ control }) => [control.id, control.value.trim() || undefined]));
+    const reply = await post(route, query, typeof body === 'function' ? body(values) : { ...body, ...values }, key, signal);
+    if (reply.refused) throw new Error(`${reply.accepted} accepted and ${reply.refused} refused it: ${reply.firstRefusal.message}`);
     dialog.close();
     done();
   });

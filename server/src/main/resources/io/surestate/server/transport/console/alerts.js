@@ -1,13 +1,14 @@
 // What needs an operator's attention now.
-import { plural, watts } from './format.js';
-import { conditionsOf } from './node-health.js';
+import { count, plural, watts } from './format.js';
+import { byCondition } from './node-health.js';
 import { quantity } from './quantity.js';
 
-/** @typedef {import('./node-health.js').Condition & {subject: string, view: string, params?: object}} Alert */
+/** @typedef {import('./node-health.js').Condition & {subject: string, view: string, params?: object, domain?: string, nodes?: object[]}} Alert */
 
+const DOMAINS_MAX = 5;
 const COOLING = { FAULT: ['CRITICAL', 'Cooling fault'], STALE: ['WARNING', 'Cooling unit does not answer'] };
 
-/** The critical ones first. Nodes with the same condition share one alert. @returns {Alert[]} */
+/** The critical ones first. The nodes of a domain that have the same condition share one alert. @returns {Alert[]} */
 export function alertsOf({ nodes, servers, resources, regions }) {
   const ofServers = servers.filter(({ role }) => role === 'UNREACHABLE').map(({ id }) =>
     ({ severity: 'CRITICAL', condition: 'Server unreachable', subject: id, view: 'servers' }));
@@ -17,14 +18,19 @@ export function alertsOf({ nodes, servers, resources, regions }) {
     .sort((a, b) => a.severity.localeCompare(b.severity));
 }
 
+/** Of each condition, the domains with the most nodes have alerts of their own, and all others share one. */
 function ofNodes(nodes) {
-  const all = nodes.flatMap(({ name, status }) => conditionsOf(status).map((condition) => ({ ...condition, name })));
-  return [...Map.groupBy(all, ({ condition }) => condition).values()].map((same) => {
-    const [{ name, severity, condition }] = same;
-    const affected = new Set(same.map((each) => each.name)).size;
-    return affected === 1
-      ? { ...same[0], subject: name, view: 'node', params: { node: name } }
-      : { severity, condition, subject: plural(affected, 'node'), view: 'nodes', params: { filter: condition } };
+  const sizes = Map.groupBy(nodes, (node) => node.domain);
+  return byCondition(nodes).flatMap(({ condition, nodes: affected }) => {
+    const parts = [...Map.groupBy(affected, (node) => node.domain).values()].sort((a, b) => b.length - a.length);
+    return [...parts.slice(0, DOMAINS_MAX), parts.slice(DOMAINS_MAX).flat()].filter((part) => part.length).map((part) => {
+      const [{ name, domain }] = part;
+      const alert = byCondition(part).find((each) => each.condition === condition);
+      if (part.length === 1) return { ...alert, domain, subject: name, view: 'node', params: { node: name } };
+      return domain && part.every((node) => node.domain === domain)
+        ? { ...alert, domain, subject: `${count(part.length)} of ${plural(sizes.get(domain).length, 'node')}`, view: 'domain', params: { domain } }
+        : { ...alert, subject: plural(part.length, 'node'), view: 'nodes', params: { filter: condition } };
+    });
   });
 }
 

@@ -3,12 +3,11 @@ import { get, list, path } from './api.js';
 import { badge, errorBox, facts, h, jobLink, nodeLink, ownerLink, panel, section, toolbar, update } from './dom.js';
 import { watts } from './format.js';
 import { nodeState } from './node-health.js';
+import { NODES_PER_SECOND } from './node-usage.js';
 import { quantity } from './quantity.js';
 import { keyed, numeric, Table } from './table.js';
-import { poll } from './timers.js';
-import { QUEUE_ENTRIES_MAX, shortReason } from './waiting.js';
-
-const POLL_MS = 3_000;
+import { pace, poll } from './timers.js';
+import { QUEUE_ENTRIES_MAX, queueInterval, shortReason } from './waiting.js';
 
 /** @param {import('./main.js').Context} context */
 export function budgetView({ store, params: { budget: name = '' }, signal }) {
@@ -31,6 +30,7 @@ export function budgetView({ store, params: { budget: name = '' }, signal }) {
     Allocations: numeric((node) => node.usage.allocations ?? 0),
   }, 'It covers no node.');
   let members = [];
+  let queue;
 
   function showHolders() {
     const allocations = members.flatMap((node) => store.allocationsOn(node.name));
@@ -39,17 +39,18 @@ export function budgetView({ store, params: { budget: name = '' }, signal }) {
   }
 
   store.addEventListener('change', showHolders, { signal });
-  poll(POLL_MS, signal, errors, async () => {
-    const [{ budget }, covered, { jobs }] = await Promise.all([
+  poll(() => Math.max(pace(members.length, NODES_PER_SECOND), queueInterval(queue)), signal, errors, async () => {
+    const [{ budget }, covered, queued] = await Promise.all([
       get(path`resources/budget/${name}`, {}, signal),
-      list('nodes', 'nodes', { budget: name }, signal),
+      list('nodes', 'nodes', { budget: name, withoutHardware: true }, signal),
       get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal),
     ]);
     update(summary, figures(budget));
     members = covered.items;
+    queue = queued;
     nodes.show(members);
     showHolders();
-    waiting.show(jobs.filter(({ reason }) => reason?.includes(`budget ${name}: `)));
+    waiting.show(queue.jobs.filter(({ reason }) => reason?.includes(`budget ${name}: `)));
   });
   return [
     toolbar(`Budget ${name}`), errors, panel(summary),

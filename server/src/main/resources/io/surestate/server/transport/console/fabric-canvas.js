@@ -1,9 +1,8 @@
 import { h } from './dom.js';
-import { layOut, neighbour } from './fabric-layout.js';
+import { layOut, neighbour, SCALE_MAX } from './fabric-layout.js';
 import { paint } from './fabric-paint.js';
 
-const SCALE_MAX = 44;
-const MARGIN = 16;
+const MARGIN = 8;
 const DRAG_THRESHOLD = 4;
 const PAN_STEP = 120;
 const ARROWS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
@@ -16,20 +15,20 @@ export class FabricCanvas {
     role: 'application',
     ariaLabel: 'Fabric. Arrow keys select a device, Enter opens its history, plus and minus zoom.',
   });
-  layout = layOut([]);
+  layout = layOut([], { width: 1, height: 1 });
   /** @type {import('./fabric-layout.js').Cell | undefined} */
   selected;
-  #colours = [];
+  #look = { colours: [], labels: [] };
   #camera = { x: 0, y: 0, scale: 1 };
   /** Gives the box to keep in view, until the user moves the camera. */
   #target = null;
   #frame = null;
   #listeners;
 
-  /** @param {{onSelect: () => void, onOpen: () => void}} listeners */
+  /** @param {{onSelect: () => void, onOpen: () => void, onOpenDomain: (path: string) => void, onResize: () => void}} listeners */
   constructor(signal, listeners) {
     this.#listeners = listeners;
-    const observer = new ResizeObserver(() => this.#redraw());
+    const observer = new ResizeObserver(listeners.onResize);
     observer.observe(this.element);
     signal.addEventListener('abort', () => observer.disconnect());
     this.element.onkeydown = (event) => this.#onKey(event);
@@ -37,13 +36,19 @@ export class FabricCanvas {
     this.fit();
   }
 
-  show(layout, colours) {
+  /** This is the room for the whole fabric, in CSS pixels. */
+  get viewport() {
+    return { width: Math.max(1, this.element.clientWidth - 2 * MARGIN), height: Math.max(1, this.element.clientHeight - 2 * MARGIN) };
+  }
+
+  /** @param {import('./fabric-paint.js').Look} look */
+  show(layout, look) {
     if (layout !== this.layout && this.selected) {
       const { node, device } = this.selected;
       this.selected = layout.cells.find((cell) => cell.node.name === node.name && cell.device === device);
     }
     this.layout = layout;
-    this.#colours = colours;
+    this.#look = look;
     this.#redraw();
   }
 
@@ -76,8 +81,7 @@ export class FabricCanvas {
   }
 
   #scaleFor({ width, height }) {
-    const { clientWidth, clientHeight } = this.element;
-    return Math.min(SCALE_MAX, (clientWidth - 2 * MARGIN) / width, (clientHeight - 2 * MARGIN) / height);
+    return Math.min(SCALE_MAX, this.viewport.width / width, this.viewport.height / height);
   }
 
   #pan(dx, dy) {
@@ -91,7 +95,7 @@ export class FabricCanvas {
     this.#frame ??= requestAnimationFrame(() => {
       this.#frame = null;
       if (this.#target) this.#centre(this.#target());
-      paint(this.element, this.#camera, this.layout, this.#colours, this.selected);
+      paint(this.element, this.#camera, this.layout, this.#look, this.selected);
     });
   }
 
@@ -131,10 +135,21 @@ export class FabricCanvas {
     this.#pan(intoView(left, this.element.clientWidth), intoView(top, this.element.clientHeight));
   }
 
-  #cellAt({ offsetX, offsetY }) {
+  /** Finds the box under the pointer. With a height, only so much of each box's top counts. */
+  #boxAt({ offsetX, offsetY }, boxes, height) {
     const x = (offsetX - this.#camera.x) / this.#camera.scale;
     const y = (offsetY - this.#camera.y) / this.#camera.scale;
-    return this.layout.cells.find((cell) => x >= cell.x && x < cell.x + cell.width && y >= cell.y && y < cell.y + 1);
+    return boxes.find((box) => x >= box.x && x < box.x + box.width && y >= box.y && y < box.y + (height ?? box.height));
+  }
+
+  #domainLabelAt(event) {
+    return this.#boxAt(event, this.layout.blocks, this.layout.blockLabel)?.path;
+  }
+
+  #onClick(event) {
+    const path = this.#domainLabelAt(event);
+    if (path) this.#listeners.onOpenDomain(path);
+    else this.select(this.#boxAt(event, this.layout.cells));
   }
 
   #bindPointer() {
@@ -146,6 +161,7 @@ export class FabricCanvas {
       [last, dragged] = [event, false];
     };
     canvas.onpointermove = (event) => {
+      canvas.style.cursor = this.#domainLabelAt(event) ? 'pointer' : '';
       if (!canvas.hasPointerCapture(event.pointerId)) return;
       const [dx, dy] = [event.clientX - last.clientX, event.clientY - last.clientY];
       dragged ||= Math.hypot(dx, dy) > DRAG_THRESHOLD;
@@ -153,7 +169,7 @@ export class FabricCanvas {
       this.#pan(dx, dy);
       last = event;
     };
-    canvas.onclick = (event) => dragged || this.select(this.#cellAt(event));
+    canvas.onclick = (event) => dragged || this.#onClick(event);
     canvas.addEventListener('wheel', (event) => {
       event.preventDefault();
       this.zoom(ZOOM_STEP ** (-event.deltaY / 150), [event.offsetX, event.offsetY]);

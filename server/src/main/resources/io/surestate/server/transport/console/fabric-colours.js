@@ -1,7 +1,17 @@
 // Sorts the fabric's cells into the categories of the legend.
-import { categoryColour, tenantColour, themeColour } from './theme.js';
+import { STATES } from './fabric-model.js';
+import { assignColours, colourTenants, COLOURS_MAX, paleColour, tenantColour, themeColour } from './theme.js';
 
-/** @typedef {{label: string, colour: string, cells: number, owner?: boolean, job?: string}} Category */
+/**
+ * @typedef {object} Category
+ * @property {string} key is the same for the categories that share a line of the legend
+ * @property {string} group is its heading in the legend
+ * @property {string} label
+ * @property {string} colour
+ * @property {number} devices
+ * @property {number} nodes counts the nodes without devices
+ * @property {string} [job] is a uid
+ */
 
 const NEUTRAL = {
   'Other jobs': 'other',
@@ -13,6 +23,9 @@ const NEUTRAL = {
   'Free': 'free',
   'Idle CPU-only node': 'free',
   'Out of service': 'unavailable',
+  'Node suspected': 'unavailable',
+  'Node lost': 'unavailable',
+  'Node planned': 'unavailable',
   'Not known yet': 'unknown',
   'No reading': 'unknown',
 };
@@ -23,9 +36,6 @@ const HEALTH = {
   'Draining': '#8b5cf6',
   'Quarantined': '#e879b9',
   'Unhealthy': '#e02d2d',
-  'Node suspected': '#f08c00',
-  'Node lost': '#96203c',
-  'Node planned': '#8b96a8',
 };
 const TEMPERATURES = [
   { below: 40, label: 'Below 40 °C', colour: '#3566b8' },
@@ -44,19 +54,36 @@ const USES = [
   { below: 0.75, label: '50 to 74 % busy', colour: '#359cb0' },
   { below: Infinity, label: '75 % busy and above', colour: '#2460b0' },
 ];
-const JOB_COLOURS_MAX = 200_000;
+const GROUPS = ['In service', 'Used', 'Partly other tenants', 'Reserved', 'Out of service', 'Free', 'Idle CPU-only node', 'Not known yet'];
 const jobColours = new Map();
 
 const ownerKey = (allocation) => allocation.task?.jobUid ?? `${allocation.tenant}/${allocation.name}`;
+const bySize = (a, b) => b.devices - a.devices || b.nodes - a.nodes;
 
-function useLabel(model, cell, holders) {
+function useLabel(model, cell, holders, availability) {
   const use = model.use(cell);
   if (use >= IDLE_BELOW) return USES.find(({ below }) => use < below).label;
-  if (!holders.length) return model.availability(cell);
+  if (!holders.length) return availability;
   return use === undefined ? 'No reading' : 'Allocated but idle';
 }
 
+/** Gives each of the largest owners a colour of its own. The others share one line of the legend, which is returned last. */
+function colourOwners(owners, mode) {
+  const ranked = owners.sort(bySize).map((owner) => owner.key);
+  if (mode === 'tenant') colourTenants(ranked);
+  else assignColours(jobColours, ranked);
+  const [largest, rest] = [owners.slice(0, COLOURS_MAX), owners.slice(COLOURS_MAX)];
+  for (const owner of largest) owner.colour = mode === 'tenant' ? tenantColour(owner.key) : jobColours.get(owner.key);
+  const more = { key: '/more', group: 'Used', label: `${rest.length} more${mode === 'tenant' ? '' : ', in pale colours'}`, devices: 0, nodes: 0 };
+  for (const owner of rest) {
+    Object.assign(owner, { key: more.key, colour: mode === 'tenant' ? tenantColour(owner.key) : paleColour(owner.key) });
+    Object.assign(more, { colour: owner.colour, devices: more.devices + owner.devices, nodes: more.nodes + owner.nodes });
+  }
+  return [...largest, more];
+}
+
 /**
+ * A device that is out of service has the same colour in each mode, except that `health` shows the cause on a node that answers.
  * @param {import('./fabric-model.js').FabricModel} model
  * @param {import('./fabric-layout.js').Cell[]} cells
  * @param {'tenant' | 'job' | 'use' | 'health' | 'temperature'} mode
@@ -64,59 +91,60 @@ function useLabel(model, cell, holders) {
  * @returns {{categories: Category[], legend: Category[], members: object[]}} members are the gang's cells
  */
 export function colourCells(model, cells, mode, gang) {
-  if (jobColours.size > JOB_COLOURS_MAX) jobColours.clear();
-  const fixed = new Map([
+  const colours = new Map([
     ...Object.entries(HEALTH),
     ...Object.entries(IDLE),
     ...[...USES, ...TEMPERATURES].map(({ label, colour }) => [label, colour]),
     ...Object.entries(NEUTRAL).map(([label, name]) => [label, themeColour(name)]),
-  ].map(([label, colour]) => [label, { label, colour, cells: 0 }]));
+  ]);
+  const fixed = new Map(GROUPS.map((group) =>
+    [group, new Map([...colours].map(([label, colour]) => [label, { key: `${group}/${label}`, group, label, colour, devices: 0, nodes: 0 }]))]));
   const owners = new Map();
   const members = [];
   let previous = {};
   const keyOf = mode === 'tenant' ? (allocation) => allocation.tenant : ownerKey;
+  const byReading = mode === 'health' || mode === 'temperature';
+  const named = (label, availability) =>
+    fixed.get(byReading && availability !== 'Out of service' ? 'In service' : STATES[availability] ?? availability).get(label);
 
   function byOwner(holders) {
     const [first] = holders;
     const key = keyOf(first);
-    if (holders.some((other) => keyOf(other) !== key)) return fixed.get('Several owners');
+    if (holders.some((other) => keyOf(other) !== key)) return named('Several owners', 'Allocated');
     if (!owners.has(key)) {
-      const look = mode === 'tenant'
-        ? { label: key, colour: tenantColour(key) }
-        : { label: model.store.ownerName(first), colour: categoryColour(jobColours, key), job: first.task?.jobUid };
-      owners.set(key, { ...look, owner: true, cells: 0 });
+      const look = mode === 'tenant' ? { label: key } : { label: model.store.ownerName(first), job: first.task?.jobUid };
+      owners.set(key, { ...look, key, group: 'Used', devices: 0, nodes: 0 });
     }
     return owners.get(key);
   }
 
-  function byMode(cell, holders) {
-    if (mode === 'health') return fixed.get(model.health(cell));
+  function byMode(cell, holders, availability) {
+    if (mode === 'health') return named(model.health(cell), availability);
+    if (availability === 'Out of service') return named(availability, availability);
     if (mode === 'temperature') {
       const celsius = model.temperature(cell);
-      return fixed.get(TEMPERATURES.find(({ below }) => celsius < below)?.label ?? 'No reading');
+      return named(TEMPERATURES.find(({ below }) => celsius < below)?.label ?? 'No reading', availability);
     }
-    holders ??= model.holders(cell);
-    if (mode === 'use') return fixed.get(useLabel(model, cell, holders));
-    if (!holders.length) return fixed.get(model.availability(cell));
+    if (mode === 'use') return named(useLabel(model, cell, holders, availability), availability);
+    if (availability !== 'Allocated') return named(availability, availability);
     if (holders !== previous.holders) previous = { holders, category: byOwner(holders) };
     return previous.category;
   }
 
-  function byGang(cell) {
-    const holders = model.holders(cell);
+  function byGang(cell, holders, availability) {
     // A task without devices marks its whole node.
     const own = model.store.allocationsOn(cell.node.name).filter((allocation) =>
       allocation.task?.jobUid === gang && (holders.includes(allocation) || !allocation.claim?.devices));
-    if (!own.length) return fixed.get(holders.length ? 'Other jobs' : model.availability(cell));
+    if (!own.length) return named(availability === 'Allocated' ? 'Other jobs' : availability, availability);
     members.push(cell);
-    return byMode(cell, own);
+    return byMode(cell, own, availability === 'Out of service' ? availability : 'Allocated');
   }
 
   const categories = cells.map((cell) => {
-    const category = gang ? byGang(cell) : byMode(cell);
-    category.cells++;
+    const category = (gang ? byGang : byMode)(cell, model.holders(cell), model.availability(cell));
+    category[cell.device === undefined ? 'nodes' : 'devices']++;
     return category;
   });
-  const legend = [...[...owners.values()].sort((a, b) => b.cells - a.cells), ...fixed.values()];
-  return { categories, members, legend: legend.filter((category) => category.cells) };
+  const legend = [...(owners.size ? colourOwners([...owners.values()], mode) : []), ...[...fixed.values()].flatMap((own) => [...own.values()])];
+  return { categories, members, legend: legend.filter(({ devices, nodes }) => devices || nodes) };
 }

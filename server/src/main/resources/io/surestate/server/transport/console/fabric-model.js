@@ -1,5 +1,6 @@
-import { get, pages } from './api.js';
+import { pages } from './api.js';
 import { sentence, sum } from './format.js';
+import { occupies } from './resources.js';
 
 /** @typedef {import('./fabric-layout.js').Cell} Cell */
 
@@ -7,7 +8,10 @@ export const deviceOf = (cell) => (cell.device === undefined ? undefined : cell.
 export const quarantineOf = (node, device) => node.status.quarantined?.find((q) => q.ordinal === device?.ordinal);
 export const shareOf = (allocation, ordinal) =>
   allocation.claim?.devices?.find((share) => share.ordinal === ordinal)?.milli ?? 0;
-const occupies = (allocation) => allocation.state !== 'NOMINATED';
+
+/** These availabilities count as used in the table of domains. Each other one is a state by itself. */
+export const STATES = { 'Allocated': 'Used', 'On a full node': 'Used', 'Other tenants': 'Used' };
+const FIELDS = { 'Used': 'used', 'Reserved': 'reserved', 'Out of service': 'outOfService', 'Free': 'free' };
 
 /** The legend's label and an explanation, for each cause that withholds a node's unallocated devices. */
 const WITHHELD = {
@@ -39,11 +43,12 @@ export class FabricModel {
   #readings = new Map();
   /** By node: how many allocations and devices other tenants hold. */
   #foreign = new Map();
-  #withheld = new Map();
+  #topology;
 
   /** @param {import('./main.js').Context} context */
-  constructor({ store, tenant }) {
+  constructor({ store, topology, tenant }) {
     this.store = store;
+    this.#topology = topology;
     this.#tenant = tenant;
   }
 
@@ -65,9 +70,11 @@ export class FabricModel {
     return status.conditions || status.oversubscribed ? 'Node warning' : 'Healthy';
   }
 
-  /** Describes a cell without visible holders. Of other tenants, only counts per node are known. */
+  /** Decides as `NodeDevices` of the scheduler does. Of other tenants, only counts per node are known. */
   availability(cell) {
     const { node } = cell;
+    if (node.status.state !== 'READY') return 'Out of service';
+    if (this.holders(cell).length) return 'Allocated';
     if (this.#tenant) {
       const foreign = this.#foreign.get(node.name);
       if (!foreign) return 'Not known yet';
@@ -85,14 +92,30 @@ export class FabricModel {
 
   /** @returns {{label: string, reason?: string} | undefined} why the leader counts none of the node's devices as free */
   withheld(node) {
-    return this.#withheld.get(node.name);
+    return WITHHELD[this.#topology.withheld(node)];
   }
 
-  /** @returns {Promise<object>} the leader's summary of the domains */
-  async loadTopology(signal) {
-    const topology = await get('topology', {}, signal);
-    this.#withheld = new Map(topology.withheld?.flatMap(({ cause, nodes }) => nodes.map((node) => [node, WITHHELD[cause]])));
-    return topology;
+  /**
+   * Returns the rows of the table of domains. It counts the cells where it can, since the leader's figures are older than the watch.
+   * @param {Cell[]} cells
+   */
+  domainRows(cells) {
+    const { total, domains } = this.#topology.summary;
+    if (this.#tenant || !this.store.loaded) return [total, ...domains];
+    const rows = [total, ...domains].map((domain) => ({ ...domain, devices: 0, used: 0, reserved: 0, outOfService: 0, free: 0 }));
+    const byPath = new Map(rows.map((row) => [row.path ?? '', row]));
+    for (const [path, own] of Map.groupBy(cells.filter(deviceOf), (cell) => cell.node.domain)) {
+      const steps = path ? path.split('/') : [];
+      const enclosing = ['', ...steps.map((_, depth) => steps.slice(0, depth + 1).join('/'))].map((each) => byPath.get(each)).filter(Boolean);
+      for (const cell of own) {
+        const availability = this.availability(cell);
+        for (const row of enclosing) {
+          row.devices++;
+          row[FIELDS[STATES[availability] ?? availability]]++;
+        }
+      }
+    }
+    return rows;
   }
 
   /** @returns {number | undefined} the free devices of a node that is shared with other tenants */
@@ -118,7 +141,7 @@ export class FabricModel {
 
   async loadTelemetry(signal) {
     const readings = new Map();
-    for await (const page of pages('telemetry', {}, signal)) {
+    for await (const page of pages('telemetry', { brief: true }, signal)) {
       for (const { node, last = {} } of page.nodes) {
         const devices = [];
         for (const { ordinal, temperatureCelsius, useMilli = 0, useUnknown } of last.devices ?? []) {
@@ -132,7 +155,7 @@ export class FabricModel {
 
   /** Subtracts the tenant's own allocations from each node's usage. */
   async loadOtherTenants(signal) {
-    for await (const page of pages('nodes', {}, signal)) {
+    for await (const page of pages('nodes', { withoutHardware: true }, signal)) {
       for (const { name, usage } of page.nodes) {
         const node = this.store.nodes.get(name);
         if (!node) continue;

@@ -1,9 +1,12 @@
 // Draws one frame. Cells go straight into a pixel buffer, which avoids 80,000 canvas calls.
-import { BLOCK_LABEL, PADDING, TILE_LABEL } from './fabric-layout.js';
 import { themeColour } from './theme.js';
 
+/** @typedef {{colours: string[], labels: import('./fabric-labels.js').Label[]}} Look it has a colour for each cell, and a label for each block */
+
 /** Pixels per device from which a detail is drawn. */
-const MIN_SCALE = { gaps: 4, blockLabels: 7, tileLabels: 15, ordinals: 24 };
+const MIN_SCALE = { gaps: 4, ordinals: 24 };
+const LABEL_PIXELS_MIN = 10;
+const LABEL_INDENT_PIXELS = 3;
 
 const pixelValues = new Map();
 let image = new ImageData(1, 1);
@@ -27,10 +30,10 @@ function contrasting(colour) {
  * @param {HTMLCanvasElement} canvas
  * @param {{x: number, y: number, scale: number}} camera the layout's origin and unit, in CSS pixels
  * @param {import('./fabric-layout.js').Layout} layout
- * @param {string[]} colours of the cells
+ * @param {Look} look
  * @param {import('./fabric-layout.js').Cell} [selected]
  */
-export function paint(canvas, camera, layout, colours, selected) {
+export function paint(canvas, camera, layout, { colours, labels }, selected) {
   const width = Math.round(canvas.clientWidth * devicePixelRatio);
   const height = Math.round(canvas.clientHeight * devicePixelRatio);
   if (!width || !height) return;
@@ -40,13 +43,14 @@ export function paint(canvas, camera, layout, colours, selected) {
   const context = canvas.getContext('2d', { alpha: false });
   context.putImageData(image, 0, 0);
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-  drawLabels(context, camera, layout, colours);
+  drawBlocks(context, camera, layout, labels);
+  drawNames(context, camera, layout, colours);
   if (selected) {
     const { x, y, scale } = camera;
     // Two tones, so that the outline shows on every colour.
     for (const [colour, lineWidth] of [['panel', 7], ['text', 3]]) {
       Object.assign(context, { strokeStyle: themeColour(colour), lineWidth });
-      context.strokeRect(x + selected.x * scale - 3, y + selected.y * scale - 3, selected.width * scale + 5, scale + 5);
+      context.strokeRect(x + selected.x * scale - 3, y + selected.y * scale - 3, selected.width * scale + 5, selected.height * scale + 5);
     }
   }
 }
@@ -75,30 +79,47 @@ function fillImage(camera, { blocks, cells }, colours) {
   cells.forEach((cell, i) => fill(cell, colours[i]));
 }
 
-function drawLabels(context, { x, y, scale }, { blocks, tiles, cells }, colours) {
-  const { clientWidth, clientHeight } = context.canvas;
-  const inView = (box) => x + (box.x + box.width) * scale > 0 && x + box.x * scale < clientWidth
+function isInView({ clientWidth, clientHeight }, { x, y, scale }, box) {
+  return x + (box.x + box.width) * scale > 0 && x + box.x * scale < clientWidth
     && y + (box.y + box.height) * scale > 0 && y + box.y * scale < clientHeight;
-  const write = (text, box, dx, dy) =>
-    context.fillText(text, x + (box.x + dx) * scale, y + (box.y + dy) * scale, Math.max(1, box.width - 2 * dx) * scale);
+}
 
-  if (scale < MIN_SCALE.blockLabels) return;
-  context.textBaseline = 'middle';
-  context.textAlign = 'left';
-  context.font = `600 ${Math.min(13, 1.4 * scale)}px system-ui`;
-  context.fillStyle = themeColour('text');
-  blocks.filter(inView).forEach((block) => write(block.name, block, PADDING, 0.65 * BLOCK_LABEL));
+function drawBlocks(context, camera, { blocks, blockLabel }, labels) {
+  const band = blockLabel * camera.scale;
+  const [text, bad, due] = ['text', 'bad', 'due'].map(themeColour);
+  Object.assign(context, { textBaseline: 'middle', textAlign: 'left', strokeStyle: bad, lineWidth: 2 });
+  context.font = `${Math.min(13, Math.round(0.75 * band))}px system-ui`;
+  blocks.forEach((block, i) => {
+    if (!isInView(context.canvas, camera, block)) return;
+    const [left, top] = [camera.x + block.x * camera.scale, camera.y + block.y * camera.scale].map(Math.round);
+    const [width, height] = [block.width, block.height].map((side) => Math.round(side * camera.scale));
+    const label = labels[i];
+    context.fillStyle = due;
+    if (label.due) context.fillRect(left, top, width, band);
+    if (label.down) context.strokeRect(left - 1, top - 1, width + 1, height + 1);
+    if (band < LABEL_PIXELS_MIN) return;
+    const room = width - 2 * LABEL_INDENT_PIXELS;
+    const fitting = label.texts.find((each) => context.measureText(each).width <= room) ?? label.texts.at(-1);
+    context.fillStyle = label.due ? contrasting(due) : label.down ? bad : text;
+    context.fillText(fitting, left + LABEL_INDENT_PIXELS, top + 0.55 * band, room);
+  });
+}
 
-  if (scale < MIN_SCALE.tileLabels) return;
-  context.font = `${Math.min(12, 0.6 * scale)}px system-ui`;
-  context.fillStyle = themeColour('muted');
-  tiles.filter(inView).forEach((tile) => write(tile.name, tile, 0, -0.42 * TILE_LABEL));
+function drawNames(context, camera, { tiles, cells, tileLabel }, colours) {
+  const { x, y, scale } = camera;
+  const inView = (box) => isInView(context.canvas, camera, box);
+  const write = (text, box, dx, dy) => context.fillText(text, x + (box.x + dx) * scale, y + (box.y + dy) * scale, box.width * scale);
 
+  if (tileLabel * scale >= LABEL_PIXELS_MIN) {
+    context.font = `${Math.min(12, 0.85 * tileLabel * scale)}px system-ui`;
+    context.fillStyle = themeColour('muted');
+    tiles.filter(inView).forEach((tile) => write(tile.name, tile, 0, -0.42 * tileLabel));
+  }
   if (scale < MIN_SCALE.ordinals) return;
-  context.textAlign = 'center';
+  Object.assign(context, { font: '12px system-ui', textAlign: 'center' });
   cells.forEach((cell, i) => {
     if (!inView(cell)) return;
     context.fillStyle = contrasting(colours[i]);
-    write(cell.node.devices[cell.device]?.ordinal ?? 'CPU', cell, cell.width / 2, 0.5);
+    write(cell.node.devices[cell.device]?.ordinal ?? 'CPU', cell, cell.width / 2, cell.height / 2);
   });
 }

@@ -1,54 +1,71 @@
 import {
-  choice, errorBox, facts, h, href, jobLink, labelled, link, nodeLink, note, ownerLink, panel, remember, spacer, swatch,
-  toolbar, update,
+  choice, errorBox, facts, h, href, jobLink, labelled, link, nodeLink, note, ownerLink, panel, remember, spacer, toolbar,
+  update,
 } from './dom.js';
 import { domainTable } from './domains.js';
 import { FabricCanvas, ZOOM_STEP } from './fabric-canvas.js';
 import { colourCells } from './fabric-colours.js';
+import { labelBlocks } from './fabric-labels.js';
 import { bounds, layOut } from './fabric-layout.js';
+import { legendItems, markItems } from './fabric-legend.js';
 import { deviceOf, FabricModel, quarantineOf } from './fabric-model.js';
 import { count, percent, plural, sum } from './format.js';
-import { poll } from './timers.js';
+import { NODES_PER_SECOND } from './node-usage.js';
+import { pace, poll } from './timers.js';
+import { isIn } from './topology.js';
 
 const MODES = { tenant: 'Tenant', job: 'Job', use: 'Device use', health: 'Health', temperature: 'Temperature' };
-const POLL_MS = 3_000;
-const OWNERS_MAX = 10;
+/** With more domains, the picture takes the whole window, and the table is below it. */
+const DOMAINS_BESIDE_TABLE_MAX = 100;
 
 /** @param {import('./main.js').Context} context */
 export function fabricView(context) {
-  const { store, tenant, params, signal } = context;
+  const { store, topology, tenant, params, signal } = context;
   const model = new FabricModel(context);
   const summary = note();
   const gang = params.job && h('p', { id: 'gang' });
-  const legend = h('ul', { className: 'legend' });
+  const legend = h('ul', { className: 'legend', ariaLabel: 'Legend' });
+  const marks = h('ul', { id: 'marks' });
   const details = h('div', { id: 'selection', className: 'panel stack', ariaLive: 'polite' });
   const [usageErrors, telemetryErrors, topologyErrors] = [errorBox(), errorBox(), errorBox()];
-  const domains = domainTable();
+  const domains = domainTable(topology);
   const sums = h('div', { id: 'domains', hidden: true }, domains.element);
-  const showSelection = () => update(details, describe(model, canvas.selected));
+  const showSelection = () => update(details, canvas.selected && describe(model, topology, canvas.selected));
   const canvas = new FabricCanvas(signal, {
     onSelect: showSelection,
     onOpen: () => {
       remember({ node: canvas.selected.node.name, device: deviceOf(canvas.selected)?.ordinal ?? '' });
       location.assign(historyHref(canvas.selected));
     },
+    onOpenDomain: (domain) => location.assign(href('domain', { domain })),
+    onResize: refresh,
   });
+  const picture = h('div', { className: 'fabric' }, canvas.element, h('aside', { className: 'stack' },
+    details, panel(legend, marks, tenant && note('Use by other tenants is known per node, not per device.'))));
   const mode = choice('colour', MODES, restart);
-  const search = h('input', { id: 'find', type: 'search', placeholder: 'Find node', ariaLabel: 'Find node' });
+  const search = h('input', { id: 'find', type: 'search', placeholder: 'Find node or rack', ariaLabel: 'Find node or rack' });
   let polls = new AbortController();
-  let topologyVersion;
+  const nodesInterval = () => pace(store.nodes.size, NODES_PER_SECOND);
+  let layoutKey;
   let gangBox;
   let categories;
 
   function refresh() {
-    const layout = topologyVersion === store.topologyVersion ? canvas.layout : layOut(store.nodes.values());
-    topologyVersion = store.topologyVersion;
+    picture.classList.toggle('tall', topology.summary.domains.length > DOMAINS_BESIDE_TABLE_MAX);
+    sums.hidden = !topology.summary.domains.length;
+    const { viewport } = canvas;
+    const key = [store.topologyVersion, viewport.width, viewport.height, topology.summary.domains.map((domain) => domain.shortName)].join();
+    const layout = key === layoutKey ? canvas.layout : layOut(store.nodes.values(), viewport, (path) => topology.nameOf(path));
+    layoutKey = key;
+    const labels = labelBlocks(layout.blocks, topology);
     const coloured = colourCells(model, layout.cells, mode.value, params.job);
     gangBox = coloured.members.length ? bounds(coloured.members) : undefined;
     categories = coloured.categories;
-    canvas.show(layout, categories.map((category) => category.colour));
+    canvas.show(layout, { colours: categories.map((category) => category.colour), labels });
     update(summary, store.loaded ? summarize([...store.nodes.values()]) : 'Loading…');
     update(legend, legendItems(coloured.legend, findNext));
+    update(marks, markItems(labels));
+    if (!sums.hidden) domains.show(faultsFirst(model.domainRows(layout.cells)));
     if (gang && store.loaded) update(gang, describeGang(store, params.job));
     showSelection();
   }
@@ -59,7 +76,7 @@ export function fabricView(context) {
     const active = AbortSignal.any([signal, polls.signal]);
     update(telemetryErrors);
     if (mode.value === 'temperature' || mode.value === 'use') {
-      poll(POLL_MS, active, telemetryErrors, () => model.loadTelemetry(active).then(refresh));
+      poll(nodesInterval, active, telemetryErrors, () => model.loadTelemetry(active).then(refresh));
     }
     refresh();
   }
@@ -67,18 +84,20 @@ export function fabricView(context) {
   function find(name, device) {
     const { tiles, cells } = canvas.layout;
     const tile = tiles.find((each) => each.name === name) ?? tiles.find((each) => each.name.includes(name));
-    search.setCustomValidity(tile ? '' : 'No node has this name.');
+    const domain = topology.summary.domains.find(({ path, shortName }) => shortName === name || path === name);
+    search.setCustomValidity(tile || domain ? '' : 'No node or domain has this name.');
     if (!search.reportValidity()) return;
+    if (domain && tile?.name !== name) return revealDomain(domain.path);
     const named = device && cells.find((cell) => cell.node.name === name && String(deviceOf(cell)?.ordinal) === device);
     reveal(named || cells[tile.first]);
     canvas.element.focus();
   }
 
   /** One unhealthy device among 80,000 is too small to spot. */
-  function findNext(label) {
+  function findNext(key) {
     const { layout: { cells }, selected } = canvas;
     const after = cells.findLastIndex((cell) => cell.node === selected?.node);
-    const firstAfter = (index) => cells.find((_, i) => i > index && categories[i].label === label);
+    const firstAfter = (index) => cells.find((_, i) => i > index && categories[i].key === key);
     reveal(firstAfter(after) ?? firstAfter(-1));
   }
 
@@ -87,18 +106,19 @@ export function fabricView(context) {
     canvas.fit(() => canvas.layout.tiles.find((tile) => tile.name === cell.node.name));
   }
 
-  async function loadTopology() {
-    const topology = await model.loadTopology(signal);
-    sums.hidden = !topology.domains.length;
-    domains.show([topology.total, ...topology.domains]);
-    refresh();
+  function revealDomain(path) {
+    canvas.fit(() => {
+      const blocks = canvas.layout.blocks.filter((block) => isIn(block.nodes[0], path));
+      return blocks.length ? bounds(blocks) : undefined;
+    });
   }
 
   function start() {
     restart();
-    poll(POLL_MS, signal, topologyErrors, loadTopology);
-    if (tenant) poll(POLL_MS, signal, usageErrors, () => model.loadOtherTenants(signal).then(refresh));
+    topology.follow('figures', signal, topologyErrors, refresh);
+    if (tenant) poll(nodesInterval, signal, usageErrors, () => model.loadOtherTenants(signal).then(refresh));
     if (params.node) find(params.node, params.device);
+    if (params.domain) revealDomain(params.domain);
   }
 
   search.onkeydown = (event) => {
@@ -120,10 +140,8 @@ export function fabricView(context) {
     usageErrors,
     telemetryErrors,
     topologyErrors,
-    h('div', { className: 'fabric' }, canvas.element, h('aside', { className: 'stack' },
-      panel(h('h2', {}, 'Legend'), legend, tenant && note('Use by other tenants is known per node, not per device.')),
-      details)),
-    note('Drag or Shift+arrows: pan · Wheel, + or −: zoom · 0: fit · Click or arrows: select · Enter: history'),
+    picture,
+    note('Each cell is a device or a CPU-only node · Click or arrows: select · Enter: history · Click a label: its page · Drag: pan · Wheel, + or −: zoom · 0: fit'),
     sums,
   ];
 }
@@ -134,18 +152,9 @@ function summarize(nodes) {
   return `${plural(nodes.length, 'node')}${cpuOnly ? ` (${count(cpuOnly)} CPU-only)` : ''}, ${devices}`;
 }
 
-/** @param {import('./fabric-colours.js').Category[]} categories */
-function legendItems(categories, findNext) {
-  const item = ({ colour, label, job, cells }) => h('li', {},
-    swatch(colour),
-    job
-      ? link(label, 'fabric', { job, colour: 'job' })
-      : h('button', { title: 'Go to the next such node', disabled: !colour, onclick: () => findNext(label) }, label),
-    h('span', { className: 'push muted' }, count(cells)));
-  const owners = categories.filter((category) => category.owner);
-  const rest = owners.slice(OWNERS_MAX);
-  const more = { label: `${count(rest.length)} more (colours repeat)`, cells: sum(rest, (owner) => owner.cells) };
-  return [...owners.slice(0, OWNERS_MAX), ...(rest.length ? [more] : []), ...categories.slice(owners.length)].map(item);
+/** Keeps the total first, and puts the domains that need attention before the others. */
+function faultsFirst([total, ...domains]) {
+  return [total, ...domains.sort((a, b) => b.outOfService - a.outOfService || !a.due - !b.due)];
 }
 
 function describeGang(store, uid) {
@@ -164,11 +173,7 @@ function historyHref(cell) {
   return href('history', { node: cell.node.name, ...(device && { device: device.ordinal }) });
 }
 
-function describe(model, cell) {
-  if (!cell) {
-    return note('Each square is a device or a CPU-only node, grouped by node and topology domain. ',
-      'Select one for details, or a legend entry to find its devices.');
-  }
+function describe(model, topology, cell) {
   const { node } = cell;
   const { status } = node;
   const device = deviceOf(cell);
@@ -182,7 +187,7 @@ function describe(model, cell) {
   return [
     h('h2', {}, nodeLink(node.name), device && `, device ${device.ordinal}`),
     facts({
-      'Domain': node.domain,
+      'Domain': topology.link(node.domain),
       'Model': device && (device.model ?? device.kind),
       'Health': model.health(cell),
       'Reason': problems.map((problem) => problem?.reason).filter(Boolean).join('; '),

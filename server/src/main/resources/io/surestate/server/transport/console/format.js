@@ -54,3 +54,21 @@ export const plainOutput = (text) => printable(text.replace(TERMINAL_CODES, '').
 /** How many items are in each state, as in "7 running, 1 failed". */
 export const tally = (items, stateOf) =>
   [...Map.groupBy(items, stateOf)].map(([state, own]) => `${count(own.length)} ${sentence(state).toLowerCase()}`).join(', ');
+
+/** Writes a node's domains as the API does, such as `hall=east/rack=r7`. */
+export const pathOf = (domains) => domains.map(({ level, name }) => `${level}=${name}`).join('/');
+
+/** Writes names as a host list of Slurm, such as `gpu-[01-04,07],login`. */
+export function hostRanges(names) {
+  const parts = names.toSorted(naturalOrder).map((name) => /^(.*?)(\d{0,15})$/.exec(name));
+  return [...Map.groupBy(parts, ([name, prefix, digits]) => (digits ? prefix : `${name} `)).values()].map((own) => {
+    if (own.length === 1) return own[0][0];
+    const runs = [];
+    for (const [, , digits] of own) {
+      const run = runs.at(-1);
+      if (run && digits === String(Number(run.at(-1)) + 1).padStart(run[0].length, '0')) run[1] = digits;
+      else runs.push([digits]);
+    }
+    return `${own[0][1]}[${runs.map((run) => run.join('-')).join(',')}]`;
+  }).join(',');
+}

@@ -1,22 +1,23 @@
 import { actionButton, may } from './actions.js';
 import { get, list, path } from './api.js';
 import {
-  badge, errorBox, facts, h, link, nodeLink, note, panel, section, spacer, time, toolbar, update,
+  errorBox, facts, h, link, nodeLink, note, panel, section, spacer, time, toolbar, update,
 } from './dom.js';
 import { explanationPanel } from './explanation.js';
 import { plural, sentence, tally } from './format.js';
+import { phaseOn, slurmId } from './job-columns.js';
 import { measured, USAGE_COLUMNS } from './job-usage.js';
 import { requested, taskCount } from './resources.js';
 import { keyed, Table } from './table.js';
-import { poll } from './timers.js';
+import { pace, poll } from './timers.js';
 import { waits } from './waiting.js';
 
-const POLL_MS = 2_000;
+const TASKS_PER_SECOND = 10;
 
 /** @param {import('./main.js').Context} context */
 export function jobView(context) {
-  const { params, signal } = context;
-  const errors = errorBox();
+  const { store, topology, params, signal } = context;
+  const [errors, topologyErrors] = [errorBox(), errorBox()];
   const warning = errorBox();
   const name = h('span', {}, 'Job');
   const state = h('div', { className: 'toolbar' });
@@ -26,7 +27,7 @@ export function jobView(context) {
   const explanation = explanationPanel();
   const tasks = new Table({
     Task: (task) => `${task.group}/${task.index}`,
-    State: (task) => [badge(task.state), (task.signal || task.exitCode || task.reason) && note(describeEnd(task))],
+    State: (task) => [phaseOn(store, task.state, task.finished || task.remote ? [] : [task.node]), (task.signal || task.exitCode || task.reason) && note(describeEnd(task))],
     Node: (task) => (task.remote ? task.node : nodeLink(task.node)),
     ...USAGE_COLUMNS,
     Output: ({ node, group, index }) => node && link('Logs', 'logs', { ...params, group, index }),
@@ -38,15 +39,16 @@ export function jobView(context) {
     Task: (event) => event.task,
     Message: (event) => event.message,
   }, 'No events.');
+  let job;
 
   async function load() {
     const query = { tenant: params.tenant };
-    const job = await get(path`jobs/${params.job}`, query, signal);
+    job = await get(path`jobs/${params.job}`, query, signal);
     const placed = !job.status.finished && job.status.phase !== 'PENDING' && !job.status.routing?.dispatchId;
     update(name, job.name);
-    update(state, badge(job.status.phase), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
+    update(state, phaseOn(store, job.status.phase, placed ? nodesOf(job) : []), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
     update(actions, jobActions(context, job).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
-    update(overview, describe(job));
+    update(overview, describe(job, topology));
     // The full explanation takes an estimate, which can be slow.
     if (waits(job) && explanation.element.hidden) explanation.show({ reason: job.pendingReason, partial: true });
     const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
@@ -60,12 +62,15 @@ export function jobView(context) {
     explanation.show(waits(job) ? await get(path`jobs/${job.uid}/explanation`, { ...query, allowPartial: true }, signal) : undefined);
   }
 
-  poll(POLL_MS, signal, errors, load);
+  poll(() => pace(job?.tasks?.length ?? 0, TASKS_PER_SECOND), signal, errors, load);
+  topology.follow('names', signal, topologyErrors, () => job && update(overview, describe(job, topology)));
   return [
-    toolbar(name, state, spacer(), actions), errors, warning, overview, explanation.element,
+    toolbar(name, state, spacer(), actions), errors, topologyErrors, warning, overview, explanation.element,
     section('Tasks and their measured use', tasks.element), section('Events', events.element),
   ];
 }
+
+const nodesOf = ({ tasks = [] }) => [...new Set(tasks.filter((task) => !task.finished).map((task) => task.node))];
 
 function jobActions(context, job) {
   if (job.status.finished) return [];
@@ -87,17 +92,11 @@ function describeEnd({ signal, exitCode, reason }) {
   return reason ?? (signal ? `signal ${signal}` : `exit code ${exitCode}`);
 }
 
-/** Converts a uid as `JobNumbers` of the API does. */
-function slurmNumber(uid) {
-  const [index, ordinal] = uid.split('-').map((hex) => BigInt(`0x${hex}`));
-  return String(index + 100_000_000_001n * ordinal);
-}
-
 function describeSplit({ split, domains, fewestDomains }) {
   return split ? `Yes, over ${domains.length} domains where ${fewestDomains} could hold it` : 'No';
 }
 
-function describe(job) {
+function describe(job, topology) {
   const { devices, cores } = requested(job);
   const quoted = (word) => (/^[\w./=:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
   return facts({
@@ -106,14 +105,14 @@ function describe(job) {
     'Region': job.status.routing?.region,
     'Sent by region': job.origin?.region,
     'Tenant': job.tenant,
-    'Slurm job id': job.element ? `${slurmNumber(job.element.arrayUid)}_${job.element.index ?? 0}` : slurmNumber(job.uid),
+    'Slurm job id': slurmId(job),
     'Service': job.replicaOf && [link(job.replicaOf.service, 'services'), `, version ${job.replicaOf.version}`],
     'Submitted': [time(job.created), job.principal && ` by ${job.principal}`],
     'Started': time(job.status.started),
     'Finished': time(job.status.finished),
     'Request': `${plural(taskCount(job), 'task')}, ${plural(devices, 'device')}, ${plural(cores, 'core')}`,
     'Tasks': tally(job.tasks ?? [], (task) => task.state),
-    'Domains': job.placement?.domains.map((domain) => h('div', {}, `${domain.path ?? 'None'} (${plural(domain.nodes, 'node')})`)),
+    'Domains': job.placement?.domains.map((domain) => h('div', {}, topology.link(domain.path) ?? 'None', ` (${plural(domain.nodes, 'node')})`)),
     'Split': job.placement?.fewestDomains && describeSplit(job.placement),
     'Class': job.class,
     'QOS': job.qos,

@@ -2,6 +2,7 @@
 import { get } from './api.js';
 import { budgetView } from './budget-view.js';
 import { badge, errorBox, h, update } from './dom.js';
+import { domainView } from './domain-view.js';
 import { fabricView } from './fabric-view.js';
 import { historyView } from './history-view.js';
 import { jobView } from './job-view.js';
@@ -21,12 +22,14 @@ import { submitView } from './submit-view.js';
 import { tenantsView } from './tenants-view.js';
 import { initTheme } from './theme.js';
 import { poll, sleep } from './timers.js';
+import { Topology } from './topology.js';
 import { usageView } from './usage-view.js';
 import { watch } from './watch.js';
 
 /**
  * @typedef {object} Context what a view gets
  * @property {Store} store
+ * @property {Topology} topology
  * @property {string} [tenant] the only tenant that the caller can see
  * @property {string} role of the caller
  * @property {Record<string, string>} params of the address
@@ -37,6 +40,7 @@ const IDENTITY_POLL_MS = 5_000;
 const VIEWS = new Map([
   ['overview', { render: overviewView, tab: '#overview' }],
   ['fabric', { render: fabricView, tab: '#fabric' }],
+  ['domain', { render: domainView, tab: '#fabric' }],
   ['history', { render: historyView, tab: '#fabric' }],
   ['nodes', { render: nodesView, tab: '#nodes' }],
   ['node', { render: nodeView, tab: '#nodes' }],
@@ -102,7 +106,7 @@ function open(identity, signal) {
   const store = new Store();
   const tenant = identity.role === 'SCHEDULER' ? undefined : identity.tenant;
   const anonymous = identity.principal === 'anonymous';
-  const shared = { store, tenant, role: identity.role };
+  const shared = { store, topology: new Topology(), tenant, role: identity.role };
   update($('#identity'), anonymous
     ? 'Authentication is off'
     : `${identity.principal} (${identity.role.toLowerCase()}${identity.tenant ? ` in ${identity.tenant}` : ''})`);

@@ -10,6 +10,9 @@ export function nodeState({ state, cordon, poolMember }) {
   return cordon.drain ? 'DRAINING' : 'CORDONED';
 }
 
+/** Returns whether the node has failed. One that its pool has switched off has not. */
+export const isDown = (status) => ['LOST', 'SUSPECTED'].includes(nodeState(status));
+
 /** A node that its pool switches off has no conditions. @returns {Condition[]} */
 export function conditionsOf(status) {
   if (status.poolMember && status.poolMember.phase !== 'ON') return [];
@@ -23,4 +26,16 @@ export function conditionsOf(status) {
     status.conditions?.map(({ name, reason, since }) => entry('WARNING', name, reason, since)),
     cordon && entry('WARNING', cordon.drain ? 'Draining' : 'Cordoned', cordon.reason, cordon.since),
   ].flat().filter(Boolean);
+}
+
+/**
+ * Merges the conditions of the same name, the critical ones first. Each has the age of the oldest, and its detail.
+ * @returns {(Condition & {nodes: object[]})[]}
+ */
+export function byCondition(nodes) {
+  const all = nodes.flatMap((node) => conditionsOf(node.status).map((condition) => ({ ...condition, node })));
+  const start = ({ since }) => (since ? Date.parse(since) : Infinity);
+  return [...Map.groupBy(all, ({ condition }) => condition).values()]
+    .map((same) => ({ ...same.reduce((a, b) => (start(b) < start(a) ? b : a)), nodes: [...new Set(same.map(({ node }) => node))] }))
+    .sort((a, b) => a.severity.localeCompare(b.severity));
 }

@@ -4,7 +4,7 @@ import {
   age, badge, errorBox, facts, h, link, meter, note, ownerLink, panel, section, spacer, toolbar, update,
 } from './dom.js';
 import { shareOf } from './fabric-model.js';
-import { bytes, count, percent, watts } from './format.js';
+import { bytes, count, pathOf, percent, watts } from './format.js';
 import { nodeCharts } from './node-charts.js';
 import { conditionsOf, nodeState } from './node-health.js';
 import { quantity } from './quantity.js';
@@ -16,8 +16,8 @@ const POLL_MS = 2_000;
 
 /** @param {import('./main.js').Context} context */
 export function nodeView(context) {
-  const { store, params, signal } = context;
-  const errors = errorBox();
+  const { store, topology, params, signal } = context;
+  const [errors, topologyErrors] = [errorBox(), errorBox()];
   const state = h('div', { className: 'toolbar' });
   const actions = h('div', { id: 'actions', className: 'toolbar' });
   const overview = panel(note('Loading…'));
@@ -62,7 +62,7 @@ export function nodeView(context) {
     update(state, badge(nodeState(node.status)), link('Show on fabric', 'fabric', { node: node.name }));
     update(actions, may(context, 'cordon')
       && nodeActions(node).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
-    update(overview, describe(node));
+    update(overview, describe(node, topology));
     conditions.show(conditionsOf(node.status));
     network.show(node.spec?.nics ?? []);
     allocations.show(store.allocationsOn(node.name));
@@ -76,8 +76,9 @@ export function nodeView(context) {
   }
 
   poll(POLL_MS, signal, errors, load);
+  topology.follow('names', signal, topologyErrors, () => {});
   return [
-    toolbar(params.node ?? 'Node', state, spacer(), actions), errors, overview, section('Conditions', conditions.element),
+    toolbar(params.node ?? 'Node', state, spacer(), actions), errors, topologyErrors, overview, section('Conditions', conditions.element),
     telemetry, section('Devices', devices.element), section('Network', network.element), section('Allocations', allocations.element),
   ];
 }
@@ -92,13 +93,13 @@ function nodeActions({ name, status: { cordon } }) {
   ].filter(Boolean);
 }
 
-function describe(node) {
+function describe(node, topology) {
   const { spec = {}, status } = node;
   const { devices, cores, memory } = capacity(node);
   const part = ({ allocated, total }, text, noun) => total > 0 && `${text(allocated)} of ${text(total)} ${noun}`;
   return facts({
     'Allocated': [part(devices, count, 'devices'), part(cores, count, 'cores'), part(memory, bytes, 'of memory')].filter(Boolean).join(', '),
-    'Domain': spec.domains?.map(({ level, name }) => `${level} ${name}`).join(', '),
+    'Domain': spec.domains?.map(({ level }, i) => h('div', {}, `${level} `, topology.link(pathOf(spec.domains.slice(0, i + 1))))),
     'Address': spec.address ?? spec.hostname,
     'Device links': [...Map.groupBy(spec.links ?? [], ({ type, bandwidth }) => [type, bandwidth].filter(Boolean).join(' at '))]
       .map(([kind, links]) => `${count(links.length)} × ${kind}`).join(', '),

@@ -2,28 +2,29 @@ import { get } from './api.js';
 import { age, errorBox, jobLink, link, note, section, toolbar, update } from './dom.js';
 import { reservationTable } from './domains.js';
 import { count, duration, plural } from './format.js';
+import { slurmId } from './job-columns.js';
 import { millis } from './quantity.js';
-import { requested } from './resources.js';
+import { requested, taskCount } from './resources.js';
 import { keyed, numeric, Table } from './table.js';
 import { poll } from './timers.js';
-import { entriesOf, expectedStart, QUEUE_ENTRIES_MAX, shortReason } from './waiting.js';
-
-const POLL_MS = 3_000;
+import { entriesOf, expectedStart, QUEUE_ENTRIES_MAX, queueInterval } from './waiting.js';
 
 /** @param {import('./store.js').Store} store */
 export function queueColumns(store) {
   const created = (entry) => store.jobs.get(entry.uid)?.created;
   return {
     '#': numeric((entry) => entry.position),
+    'Job id': { cell: (entry) => slurmId(store.jobs.get(entry.uid) ?? entry), className: 'id' },
     'Name': jobLink,
     'Tenant': (entry) => entry.tenant,
     'Owner': (entry) => store.jobs.get(entry.uid)?.principal,
+    'Class': (entry) => store.jobs.get(entry.uid)?.class,
     'Priority': numeric((entry) => entry.priority),
+    'Tasks': numeric((entry) => (store.jobs.has(entry.uid) ? taskCount(store.jobs.get(entry.uid)) : undefined)),
     'Devices': numeric((entry) => (store.jobs.has(entry.uid) ? requested(store.jobs.get(entry.uid)).devices : undefined)),
     'Time limit': numeric((entry) => entry.timeLimit && millis(entry.timeLimit), duration),
     'Age': { key: (entry) => -Date.parse(created(entry)), cell: (entry) => age(created(entry)), className: 'number' },
     'Expected start': keyed((entry) => Date.parse(entry.expectedStart), expectedStart),
-    'Reason': (entry) => shortReason(entry.reason),
     'Details': ({ uid, tenant }) => link('Explain', 'job', { job: uid, tenant }),
   };
 }
@@ -32,10 +33,12 @@ export function queueColumns(store) {
 export function queueView({ store, signal }) {
   const errors = errorBox();
   const summary = note('Loading…');
-  const table = new Table(queueColumns(store), 'No job is queued.');
-  const reservations = reservationTable();
-  poll(POLL_MS, signal, errors, async () => {
-    const queue = await get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal);
+  const table = new Table(queueColumns(store), 'No job is queued.', (entry) => entry.reason);
+  const reservations = reservationTable('There are no reservations.');
+  let queue;
+  store.subscribe(signal, () => queue && table.show(entriesOf(queue)));
+  poll(() => queueInterval(queue), signal, errors, async () => {
+    queue = await get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal);
     const jobs = entriesOf(queue);
     const waiting = queue.pendingJobs + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);

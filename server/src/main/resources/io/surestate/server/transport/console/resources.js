@@ -6,6 +6,9 @@ import { quantity } from './quantity.js';
 
 const tasksOf = (group) => group.targetCount ?? group.count;
 
+/** A nomination waits for what another allocation still holds. */
+export const occupies = (allocation) => allocation.state !== 'NOMINATED';
+
 export const taskCount = (job) => sum(job.groups, tasksOf);
 
 /** Requests by compute units name no number of devices and count as none. @returns {Amounts} */

@@ -1,10 +1,14 @@
 // The live state of the cluster. Jobs and allocations have the shapes of /v1/openapi.json.
+import { pathOf, sum } from './format.js';
+import { quantity } from './quantity.js';
 
 /**
  * @typedef {object} FabricNode
  * @property {string} name
  * @property {string} domain its path in the topology
  * @property {{ordinal: number, kind: string, model?: string, health: string}[]} devices the allocatable ones
+ * @property {number} cores
+ * @property {number} memory in bytes
  * @property {object} status
  */
 
@@ -12,12 +16,14 @@ const NOTIFY_INTERVAL_MS = 300;
 const NONE = [];
 
 /** @returns {FabricNode} */
-function fabricNode({ name, status, spec: { devices = [], domains = [] } = {} }) {
+function fabricNode({ name, status, spec: { devices = [], domains = [], numa, memory } = {} }) {
   const partitioned = new Set(devices.map((device) => device.parentPlusOne - 1));
   return {
     name,
     status,
-    domain: domains.map((domain) => domain.name).join(' / '),
+    domain: pathOf(domains),
+    cores: sum(numa, ({ coreIds = [] }) => coreIds.length),
+    memory: quantity(memory),
     devices: devices
       .filter((device) => !partitioned.has(device.ordinal))
       .map(({ ordinal, kind, model, health }) => ({ ordinal, kind, model, health })),

@@ -24,6 +24,7 @@ const compare = (a, b) => (typeof a === 'number' && typeof b === 'number' ? a - 
 export class Table {
   #columns;
   #empty;
+  #below;
   #given = [];
   #rows = [];
   #page = 0;
@@ -35,8 +36,13 @@ export class Table {
   #next = h('button', { onclick: () => this.#turnTo(this.#page + 1) }, 'Next');
   #pager = h('div', { className: 'toolbar', hidden: true }, this.#previous, this.#next, this.#range);
 
-  /** @param {Record<string, Column<T> | Column<T>['cell']>} columns @param {string} empty shown without rows */
-  constructor(columns, empty) {
+  /**
+   * @param {Record<string, Column<T> | Column<T>['cell']>} columns
+   * @param {string} empty shown without rows
+   * @param {Column<T>['cell']} [below] gives a text that has the whole width of the table, below its row
+   */
+  constructor(columns, empty, below) {
+    this.#below = below;
     this.#empty = empty;
     this.#columns = Object.entries(columns).map(([name, given]) => {
       const column = { className: '', ...(typeof given === 'function' ? { cell: given } : given) };
@@ -74,6 +80,14 @@ export class Table {
       .map(({ row }) => row);
   }
 
+  #render(row) {
+    const below = this.#below?.(row);
+    return [
+      h('tr', {}, this.#columns.map(({ cell, className }) => h('td', { className }, cell(row)))),
+      below && h('tr', { className: 'below' }, h('td', { colSpan: this.#columns.length }, below)),
+    ];
+  }
+
   #turnTo(page) {
     const last = Math.max(0, Math.ceil(this.#rows.length / PAGE_ROWS) - 1);
     this.#page = Math.min(page, last);
@@ -85,7 +99,7 @@ export class Table {
     this.#next.disabled = this.#page === last;
     update(this.#range, `${count(first + 1)} to ${count(first + visible.length)} of ${count(this.#rows.length)}`);
     update(this.#body, visible.length
-      ? visible.map((row) => h('tr', {}, this.#columns.map(({ cell, className }) => h('td', { className }, cell(row)))))
+      ? visible.map((row) => this.#render(row))
       : h('tr', {}, h('td', { className: 'muted' }, this.#empty)));
   }
 }

@@ -2,10 +2,9 @@ import { get } from './api.js';
 import { errorBox, h, link, meter, note, swatch, toolbar } from './dom.js';
 import { bytes, count, percent, sum } from './format.js';
 import { keyed, numeric, Table } from './table.js';
-import { tenantColour } from './theme.js';
+import { colourTenants, tenantColour } from './theme.js';
 import { poll } from './timers.js';
-
-const POLL_MS = 3_000;
+import { queueInterval } from './waiting.js';
 
 const amount = (resource, value) => (resource === 'memory' ? bytes(Number(value)) : count(value / 1000));
 const isDevice = ({ resource }) => resource !== 'cpu' && resource !== 'memory';
@@ -23,6 +22,8 @@ function quotaColumn(selects) {
   return keyed((tenant) => sum(own(tenant), ({ used }) => Number(used)), (tenant) => own(tenant).map(quota));
 }
 
+export const largestFirst = (tenants) => tenants.toSorted((a, b) => b.sharePpm - a.sharePpm);
+
 export const TENANT_COLUMNS = {
   'Tenant': ({ name, parent }) =>
     [swatch(tenantColour(name)), link(name, 'jobs', { filter: `${name}/` }), parent && note(`in ${parent}`)],
@@ -39,7 +40,12 @@ export const TENANT_COLUMNS = {
 export function tenantsView({ signal }) {
   const errors = errorBox();
   const table = new Table(TENANT_COLUMNS, 'No tenant was created, and none has jobs.');
-  poll(POLL_MS, signal, errors, async () => table.show((await get('queue', { allowPartial: true }, signal)).tenants));
+  let reply;
+  poll(() => queueInterval(reply), signal, errors, async () => {
+    reply = await get('queue', { allowPartial: true }, signal);
+    colourTenants(largestFirst(reply.tenants).map((tenant) => tenant.name));
+    table.show(reply.tenants);
+  });
   return [
     toolbar('Tenants'), errors, table.element,
     note('Share is the mean of present and recent use of the resource that a tenant uses most. ',

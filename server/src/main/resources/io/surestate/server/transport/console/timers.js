@@ -2,9 +2,13 @@
 import { update } from './dom.js';
 
 const PAUSE_PER_DURATION = 4;
+const PAUSE_MIN_MS = 3_000;
 const PAUSE_MAX_MS = 60_000;
 
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Returns the interval at which a poll of so many items reads no more than so many in a second, from 3 s to a minute. */
+export const pace = (items, perSecond) => Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, (1000 * items) / perSecond));
 
 async function visible() {
   while (document.hidden) {
@@ -14,6 +18,7 @@ async function visible() {
 
 /**
  * Repeats a task until the signal aborts. Slow tasks run less often, to spare the server.
+ * @param {number | (() => number)} intervalMs is asked after each run if it is a function
  * @param {HTMLElement} errors shows the last failure
  */
 export async function poll(intervalMs, signal, errors, task) {
@@ -27,7 +32,7 @@ export async function poll(intervalMs, signal, errors, task) {
     } catch (error) {
       if (!signal.aborted) update(errors, error.message);
     }
-    await sleep(Math.max(intervalMs, pause));
+    await sleep(Math.max(typeof intervalMs === 'function' ? intervalMs() : intervalMs, pause));
     await visible();
   }
 }

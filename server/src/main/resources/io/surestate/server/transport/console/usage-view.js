@@ -3,7 +3,7 @@ import { count, naturalOrder, sum } from './format.js';
 import { lossesChart } from './losses-chart.js';
 import { monthsChart } from './months-chart.js';
 import { numeric, Table } from './table.js';
-import { tenantColour, themeColour } from './theme.js';
+import { colourTenants, tenantColour, themeColour } from './theme.js';
 import { poll } from './timers.js';
 import uPlot from './uplot.js';
 import { intervalOf, loadHistory, means } from './usage-history.js';
@@ -67,6 +67,7 @@ export function usageView({ store, params, signal }) {
     const start = since(end);
     const live = [...store.allocations].map(([id, allocation]) => [id, intervalOf(allocation)]);
     const rows = tenantRows(new Map([...live, ...past.intervals, ...watched]).values(), resource.value, start, end);
+    colourTenants(rows.map((row) => row.tenant));
     const curves = rows.slice(0, CURVES_MAX).sort((a, b) => naturalOrder(a.tenant, b.tenant));
     const seconds = Array.from({ length: STEPS }, (_, step) => (start + ((step + 1) * (end - start)) / STEPS) / 1000);
     const data = [seconds, ...curves.map((row) => row.values)];

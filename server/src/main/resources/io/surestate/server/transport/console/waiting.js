@@ -1,8 +1,13 @@
 // Why jobs wait, and when they are expected to start.
-import { age, clipped } from './dom.js';
-import { headline } from './format.js';
+import { age, h } from './dom.js';
+import { headline, printable } from './format.js';
+import { pace } from './timers.js';
 
 export const QUEUE_ENTRIES_MAX = 500;
+const QUEUED_PER_SECOND = 25;
+
+/** The leader forecasts the whole queue for each answer, so a long queue is read less often. @param {object} [reply] is the last one */
+export const queueInterval = (reply) => pace(reply?.pendingJobs ?? 0, QUEUED_PER_SECOND);
 
 export const waits = (job) => job.status.phase === 'PENDING' || job.status.phase === 'NOMINATED';
 
@@ -22,7 +27,8 @@ export function reasonOf({ held, regions, status }, entry) {
 /** The entries of the queue, and after them the jobs that wait for or in other regions. */
 export const entriesOf = ({ jobs, regionJobs = [] }) => [...jobs, ...regionJobs];
 
-export const shortReason = (reason) => clipped(headline(reason), reason);
+/** Shows the first clauses of a reason. The whole of it is the tooltip. */
+export const shortReason = (reason) => reason && h('span', { className: 'reason', title: printable(reason) }, headline(reason));
 
 /** @param {{expectedStart?: string, startBasis?: string}} entry */
 export function expectedStart({ expectedStart: start, startBasis }) {

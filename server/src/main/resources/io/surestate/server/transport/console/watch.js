@@ -51,7 +51,7 @@ async function* messages(resumeToken, signal) {
   const idle = new AbortController();
   const response = await request(
     'watch',
-    { kinds: 'jobs,nodes,allocations', jobSummaries: true, initialList: resumeToken ? undefined : true },
+    { kinds: 'jobs,nodes,allocations', jobSummaries: true, brief: true, initialList: resumeToken ? undefined : true },
     AbortSignal.any([signal, idle.signal]),
     resumeToken ? { 'Last-Event-ID': resumeToken } : {});
   const startTimer = () => setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);

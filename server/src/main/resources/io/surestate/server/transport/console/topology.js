@@ -1,0 +1,60 @@
+// The leader's summary of the topology domains, which has their short names and says which are due for service.
+import { get } from './api.js';
+import { age, h, link } from './dom.js';
+import { plural, sentence } from './format.js';
+import { pace, poll } from './timers.js';
+
+/** A view that shows the figures of domains reads them more often than one that only names domains. */
+const DOMAINS_PER_SECOND = { figures: 20, names: 5 };
+
+/** All views share one instance, so a view has the names as soon as it opens. */
+export class Topology {
+  /** This is the reply of `GET /v1/topology`. */
+  summary = { domains: [] };
+  #byPath = new Map();
+  #withheld = new Map();
+
+  async load(signal) {
+    this.summary = await get('topology', {}, signal);
+    this.#byPath = new Map(this.summary.domains.map((domain) => [domain.path, domain]));
+    this.#withheld = new Map(this.summary.withheld?.flatMap(({ cause, nodes }) => nodes.map((node) => [node, cause])));
+  }
+
+  /** Reads the summary again and again, and calls the listener each time. @param {'figures' | 'names'} need */
+  follow(need, signal, errors, listener) {
+    poll(() => pace(this.#byPath.size, DOMAINS_PER_SECOND[need]), signal, errors, () => this.load(signal).then(listener));
+  }
+
+  domain(path) {
+    return this.#byPath.get(path);
+  }
+
+  nameOf(path) {
+    return this.domain(path)?.shortName ?? path;
+  }
+
+  /** @returns {string | undefined} the cause for which none of the node's unallocated devices is free */
+  withheld(node) {
+    return this.#withheld.get(node.name);
+  }
+
+  /** Links to the page of a domain, and says if it is due for service. An empty path gives nothing. */
+  link(path) {
+    const due = this.domain(path)?.due;
+    return path && [
+      Object.assign(link(this.nameOf(path), 'domain', { domain: path }), { className: 'name' }),
+      due && [' ', h('span', { className: 'due', title: causeOf(due) }, 'due for service')],
+    ];
+  }
+}
+
+const causeOf = ({ cause = 'SERVICE', reason, nodes }) => `${sentence(cause)} of ${plural(nodes, 'node')}${reason ? `: ${reason}` : ''}`;
+
+/** Says why and from when a domain is due for service. */
+export function describeDue(due) {
+  const begun = Date.parse(due.from) <= Date.now();
+  return [causeOf(due), due.from && [begun ? ', for ' : ', ', age(due.from)]];
+}
+
+/** Returns whether a node is in the domain with this path, or in one inside it. */
+export const isIn = (node, path) => `${node.domain}/`.startsWith(`${path}/`);
