@@ -250,6 +250,11 @@ class ConsoleRacksTest {
     void briefReadsLeaveOutWhatThePictureDoesNotNeed() {
         JsonNode reading =
                 api.get("/v1/telemetry?brief=true&node=fake-00019").json(200).at("/nodes/0");
+        assertThat(api.get("/v1/history?brief=true&node=fake-00019")
+                        .json(200)
+                        .at("/changes/0/claim/cores")
+                        .findValuesAsText("milli"))
+                .containsExactly("8000");
         assertThat(reading.toString())
                 .contains("useMilli", "temperatureCelsius")
                 .doesNotContain("mean", "powerWatts");

@@ -12,6 +12,7 @@ import io.surestate.api.v1.ListHistoryResponse;
 import io.surestate.api.v1.ListHoldsRequest;
 import io.surestate.api.v1.ListHoldsResponse;
 import io.surestate.api.v1.PageInfo;
+import io.surestate.server.api.BriefObjects;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Visibility;
@@ -143,7 +144,7 @@ final class LedgerLists {
                         .map(Allocation::getTenant)
                         .allMatch(own -> (tenant.isEmpty() || own.equals(tenant)) && visibility.showsTenant(own));
                 if (visible && meant(request, changes)) {
-                    reply.addAllChanges(changes);
+                    changes.forEach(change -> reply.addChanges(request.getBrief() ? BriefObjects.of(change) : change));
                     changes.forEach(change -> reply.addJobNames(names.of(change)));
                     changes.forEach(fill::add);
                 }

@@ -33,7 +33,7 @@ final class LedgerRoutes {
                                 "GET /v1/history",
                                 LedgerGrpc.getListHistoryMethod(),
                                 "List the history of an allocation, node or job")
-                        .bind("allocation", "node", "job_uid", "without_job")
+                        .bind("allocation", "node", "job_uid", "without_job", "brief")
                         .returns(HistoryPage.getDescriptor(), Representations::history),
                 new Route<>(
                                 "GET /v1/nodes/{node}/devices/{ordinal}/history",

@@ -12,6 +12,7 @@ import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.WatchFilter;
+import io.surestate.server.api.BriefObjects;
 import io.surestate.server.api.JobSummary;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.VisibleResources;

@@ -20,7 +20,7 @@ export function intervalOf(allocation) {
 export async function loadHistory(store, since, signal, ledgerJobs = LEDGER_JOBS_MAX) {
   const intervals = new Map();
   const readLedger = async (query, maxPages) => {
-    const { items, truncated } = await list('history', 'changes', { ...query, pageSize: 2_000 }, signal, maxPages);
+    const { items, truncated } = await list('history', 'changes', { ...query, brief: true, pageSize: 2_000 }, signal, maxPages);
     items.filter(({ state }) => state === 'RELEASED').forEach((change) => intervals.set(change.id, intervalOf(change)));
     return truncated;
   };

@@ -1,4 +1,4 @@
-package io.surestate.server.subsystem.watch;
+package io.surestate.server.api;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Claim;
@@ -7,11 +7,11 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 
-/** Shortens nodes and allocations for a watch with {@code brief}. It is pure. */
-final class BriefObjects {
+/** Shortens nodes and allocations for a read with {@code brief}. It is pure. */
+public final class BriefObjects {
     private BriefObjects() {}
 
-    static Node of(Node node) {
+    public static Node of(Node node) {
         NodeSpec whole = node.getSpec();
         NodeSpec.Builder spec = NodeSpec.newBuilder()
                 .addAllDomains(whole.getDomainsList())
@@ -29,7 +29,7 @@ final class BriefObjects {
         return node.toBuilder().setSpec(spec).build();
     }
 
-    static Allocation of(Allocation allocation) {
+    public static Allocation of(Allocation allocation) {
         Claim whole = allocation.getClaim();
         Claim.Builder claim =
                 Claim.newBuilder().setMemoryBytes(whole.getMemoryBytes()).addAllDevices(whole.getDevicesList());
