@@ -1,5 +1,6 @@
 package io.surestate.bench;
 
+import io.surestate.bench.supernode.MaintenanceBench;
 import io.surestate.bench.commit.ColdStart;
 import io.surestate.bench.compare.Compare;
 import io.surestate.bench.harness.BenchmarkFailed;
@@ -73,6 +74,7 @@ import picocli.CommandLine.Spec;
             ServerStartTime.class,
             ServiceReplay.class,
             StartAccuracy.class,
+            MaintenanceBench.class,
             SizeCost.class,
             StartLatency.class,
             SupernodeBench.class,

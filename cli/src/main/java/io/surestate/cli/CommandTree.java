@@ -1,5 +1,10 @@
 package io.surestate.cli;
 
+import io.surestate.cli.maintenance.MaintenanceCancel;
+import io.surestate.cli.maintenance.MaintenancePause;
+import io.surestate.cli.maintenance.MaintenanceResume;
+import io.surestate.cli.maintenance.MaintenanceShow;
+import io.surestate.cli.maintenance.MaintenanceStart;
 import io.surestate.cli.access.Audit;
 import io.surestate.cli.access.TokenCreate;
 import io.surestate.cli.access.TokenList;
@@ -148,6 +153,9 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put(
                 "reservation", () -> new CommandGroup("Manage advance reservations of nodes.", reservationCommands()));
         commands.put("node", () -> new CommandGroup("List, test, cordon, drain and fence nodes.", nodeCommands()));
+        commands.put(
+                "maintenance",
+                () -> new CommandGroup("Update nodes or racks a few at a time, as their jobs end.", maintenanceCommands()));
         commands.put("region", () -> new CommandGroup("List and fence peer regions.", regionCommands()));
         commands.put("topology", () -> new CommandGroup("Show or import the hardware topology.", topologyCommands()));
         commands.put("alloc", () -> new CommandGroup("List and release allocations.", allocCommands()));
@@ -281,6 +289,16 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put("get", () -> new TenantGet(context, connection));
         commands.put("set", () -> new TenantPut.Update(context, connection));
         commands.put("delete", () -> new TenantDelete(context, connection));
+        return commands;
+    }
+
+    private Map<String, Supplier<Object>> maintenanceCommands() {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("start", () -> new MaintenanceStart(context, connection));
+        commands.put("status", () -> new MaintenanceShow(context, connection));
+        commands.put("pause", () -> new MaintenancePause(context, connection));
+        commands.put("resume", () -> new MaintenanceResume(context, connection));
+        commands.put("cancel", () -> new MaintenanceCancel(context, connection));
         return commands;
     }
 

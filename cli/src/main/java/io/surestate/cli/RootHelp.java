@@ -20,7 +20,7 @@ final class RootHelp {
             new Section("Try it", "quickstart dev"),
             new Section("Run jobs", "job service queue secret slurm"),
             new Section("Show and configure", "get apply diff delete watch import"),
-            new Section("Operate", "status doctor node cluster server backup upgrade"),
+            new Section("Operate", "status doctor node maintenance cluster server backup upgrade"),
             new Section("Plan capacity", "usage forecast topology simulate"),
             new Section("Control access", "login logout whoami token user audit"));
 

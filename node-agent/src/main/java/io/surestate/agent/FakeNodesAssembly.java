@@ -2,6 +2,9 @@ package io.surestate.agent;
 
 import static io.surestate.agent.AgentConfig.set;
 
+import java.nio.file.Path;
+import io.surestate.agent.core.ProgressService;
+import io.surestate.agent.fake.SimulatedRepairs;
 import com.google.protobuf.ByteString;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.BootClock;
@@ -52,6 +55,7 @@ final class FakeNodesAssembly {
         Optional<FakeFabric> fabric = nodes.supernode().equals(Optional.of(SupernodeModel.NVL72))
                 ? Optional.of(new FakeFabric(Files.createDirectories(agent.data("fabric"))))
                 : Optional.empty();
+        Path failingRepairs = Files.createDirectories(agent.data("repair-fails"));
         for (int number = 0; number < nodes.count(); number++) {
             if (number % STREAMS_PER_CONNECTION == 0) {
                 clients.add(agent.connection().newClient());
@@ -79,7 +83,10 @@ final class FakeNodesAssembly {
                                     FakeTelemetry.of(fake, spec.getDevicesList(), clock.nowMillis(), driver.effect())
                                             .with(driver.usage())
                                             .withCaps(power.enforced())),
-                            random),
+                            random,
+                            new SimulatedRepairs(() -> Files.exists(failingRepairs.resolve(FakeNodes.name(fake)))),
+                            List::of,
+                            ProgressService.NONE),
                     clock.nowMillis() + random.nextLong(START_SPREAD_MILLIS)));
         }
         AgentProcess process = new AgentProcess(

@@ -25,7 +25,8 @@ class ChartTest {
         assertThat(resources)
                 .extracting(type -> HasMetadata.getSingular(type).replace("surestate", ""))
                 // Only servers write the records of jobs that peers have sent and the deliveries of webhooks, and the
-                // kinds of the metadata and services have no custom resource.
+                // kinds of the metadata and services have no custom resource. Neither has a maintenance, since
+ // reconciling it would undo a pause.
                 .containsExactlyInAnyOrderElementsOf(ConfigResources.kinds().stream()
                         .filter(kind -> !List.of(
                                         "jobimport",
@@ -34,7 +35,7 @@ class ChartTest {
                                         "consumable",
                                         "rules",
                                         "historylimits",
-                                        "queuesettings",
+                                        "queuesettings", "maintenance",
                                         "service")
                                 .contains(kind))
                         .toList());

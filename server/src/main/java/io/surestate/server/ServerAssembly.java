@@ -1,5 +1,6 @@
 package io.surestate.server;
 
+import io.surestate.server.subsystem.maintenance.MaintenanceSubsystem;
 import com.google.common.collect.Streams;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.ConfigResource;
@@ -183,6 +184,7 @@ public final class ServerAssembly implements AutoCloseable {
                         core.agents().telemetry().probes(),
                         List.of(core.scheduling()::blockedPreemptions, power::blockedMoves)),
                 new EndpointsSubsystem(server),
+                new MaintenanceSubsystem(server),
                 queue,
                 new RegionSubsystem(
                         server,

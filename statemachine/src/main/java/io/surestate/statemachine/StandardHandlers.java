@@ -1,5 +1,6 @@
 package io.surestate.statemachine;
 
+import io.surestate.statemachine.node.AdvanceMaintenanceHandler;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -101,6 +102,7 @@ final class StandardHandlers implements CommandHandlers {
     private final RemoveNodeHandler removeNode = new RemoveNodeHandler();
     private final LabelNodeHandler labelNode = new LabelNodeHandler();
     private final RemediateNodeHandler remediateNode = new RemediateNodeHandler();
+    private final AdvanceMaintenanceHandler advanceMaintenance = new AdvanceMaintenanceHandler();
     private final AdjustPowerHandler adjustPower = new AdjustPowerHandler();
     private final AttestNodeHandler attestNode = new AttestNodeHandler();
     private final ScalePoolHandler scalePool = new ScalePoolHandler();
@@ -154,6 +156,7 @@ final class StandardHandlers implements CommandHandlers {
             case REMOVE_NODE -> removeNode.decide(txn, envelope.getRemoveNode());
             case LABEL_NODE -> labelNode.decide(txn, envelope.getLabelNode());
             case REMEDIATE_NODE -> remediateNode.decide(txn, envelope.getRemediateNode());
+            case ADVANCE_MAINTENANCE -> advanceMaintenance.decide(txn, envelope.getAdvanceMaintenance());
             case ADJUST_POWER -> adjustPower.decide(txn, envelope.getAdjustPower());
             case ATTEST_NODE -> attestNode.decide(txn, envelope.getAttestNode());
             case SCALE_POOL -> scalePool.decide(txn, envelope.getScalePool());

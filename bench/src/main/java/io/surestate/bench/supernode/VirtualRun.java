@@ -50,6 +50,8 @@ final class VirtualRun implements ReplayHooks {
     private final SplittableRandom limits;
     private final SplittableRandom failures;
     private final SplittableRandom tenants;
+    private Operator operator = Operator.NONE;
+    private int interruptions;
     private int submitted;
     private boolean failing;
 
@@ -72,6 +74,17 @@ final class VirtualRun implements ReplayHooks {
         this.limits = new SplittableRandom(seed).split();
         this.failures = limits.split();
         this.tenants = new SplittableRandom(~seed);
+    }
+
+    /** Lets an operator act during the run. The caller does so before it plays. */
+    void operateBy(Operator acting) {
+        operator = acting;
+        acting.begin(cluster, driver);
+    }
+
+    /** Returns how often a job was stopped before its end. */
+    int interruptions() {
+        return interruptions;
     }
 
     /** Plays the mix on the user's scheduler that this command line starts. */
@@ -160,11 +173,13 @@ final class VirtualRun implements ReplayHooks {
     @Override
     public void elapsing(long millis) {
         packing.elapse(millis);
+        operator.elapsing(millis);
     }
 
     @Override
     public void afterPass() {
         elastic.forEach(Program::followSize);
+        operator.afterPass();
     }
 
     /** A job that loses a node waits again, and then does the rest of its work. One that is preempted repeats its unsaved work. */
@@ -197,6 +212,7 @@ final class VirtualRun implements ReplayHooks {
 
         @Override
         public void preempted() {
+            interruptions++;
             if (failing) {
                 progress.stop(cluster.timeMillis());
             } else {

@@ -113,7 +113,7 @@ public final class ReservationCreate extends ClusterCommand {
                         .map(Node::getName)
                         .toList())
                 .addAllTenants(tenants.stream().map(String::strip).toList())
-                .setStartMillis(StartTime.millis(start, ZoneId.of(timeZone)))
+                .setStartMillis(StartTime.millis("--start", start, ZoneId.of(timeZone)))
                 .setDurationMillis(Durations.of("--duration", duration).toMillis())
                 .setTimeZone(timeZone);
         repeat.ifPresent(period -> reservation.setRepeat(

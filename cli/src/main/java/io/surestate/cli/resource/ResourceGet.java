@@ -1,5 +1,6 @@
 package io.surestate.cli.resource;
 
+import io.surestate.command.output.Ages;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
@@ -62,11 +63,9 @@ public final class ResourceGet extends ClusterCommand {
             printer(output)
                     .one(
                             Resource.of(ConfigResources.path(found.get(0)), found.get(0)),
-                            () -> found.get(0).hasService()
-                                    ? ServiceTable.details(found.get(0).getService())
-                                    : table(found, Integer.MAX_VALUE));
+                            () -> details(session, found.get(0)));
         } else {
-            printer(output).messages("resources", found, ConfigResources::path, () -> table(found, FIELDS_CHARS_MAX));
+            printer(output).messages("resources", found, ConfigResources::path, () -> table(session, found, FIELDS_CHARS_MAX));
         }
         return ExitCode.DONE;
     }
@@ -109,7 +108,20 @@ public final class ResourceGet extends ClusterCommand {
         return resources;
     }
 
-    private static String table(List<ConfigResource> resources, int charsMax) {
+    private static String details(Session session, ConfigResource resource) {
+        if (resource.hasMaintenance()) {
+            return new MaintenanceTable(Ages.of(session.status())).details(resource.getMaintenance());
+        }
+        return resource.hasService()
+                ? ServiceTable.details(resource.getService())
+                : table(session, List.of(resource), Integer.MAX_VALUE);
+    }
+
+    private static String table(Session session, List<ConfigResource> resources, int charsMax) {
+        if (!resources.isEmpty() && resources.stream().allMatch(ConfigResource::hasMaintenance)) {
+            return new MaintenanceTable(Ages.of(session.status()))
+                    .of(resources.stream().map(ConfigResource::getMaintenance).toList());
+        }
         if (!resources.isEmpty() && resources.stream().allMatch(ConfigResource::hasPool)) {
             return PoolTable.of(resources.stream().map(ConfigResource::getPool).toList());
         }

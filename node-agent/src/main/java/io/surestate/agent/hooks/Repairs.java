@@ -1,5 +1,6 @@
 package io.surestate.agent.hooks;
 
+import java.util.TreeMap;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Futures;
 import io.surestate.api.HookFailures;
@@ -71,7 +72,12 @@ public final class Repairs {
     }
 
     void begin(RepairOrder order) {
-        LOG.info("Repair {} begins: attempt {} of {}", order.getId(), order.getAttempt(), settings.attempts());
+        LOG.info(
+                "Repair {} begins: {}",
+                order.getId(),
+                order.getMaintenance().isEmpty()
+                        ? "attempt " + order.getAttempt() + " of " + settings.attempts()
+                        : "maintenance " + order.getMaintenance());
         id = order.getId();
         error = "";
         running = Optional.of(host.submit(() -> {
@@ -83,16 +89,18 @@ public final class Repairs {
     private Hook.Call call(RepairOrder order) {
         List<String> failures =
                 order.getFailuresList().stream().map(HookFailures::describe).toList();
-        return host.call(
-                "repair",
-                host.node() + "-" + order.getId(),
-                lock(),
-                Map.of("attempt", order.getAttempt(), "failures", failures),
-                Map.of(
-                        "SURESTATE_REPAIR_ATTEMPT",
-                        Integer.toString(order.getAttempt()),
-                        "SURESTATE_REASON",
-                        String.join("\n", failures)));
+        Map<String, Object> members = new TreeMap<>(Map.of("attempt", order.getAttempt(), "failures", failures));
+        Map<String, String> variables = new TreeMap<>(Map.of(
+                "SURESTATE_REPAIR_ATTEMPT",
+                Integer.toString(order.getAttempt()),
+                "SURESTATE_REASON",
+                String.join("\n", failures)));
+        if (!order.getMaintenance().isEmpty()) {
+            members.putAll(Map.of("maintenance", order.getMaintenance(), "reason", order.getReason()));
+            variables.putAll(
+                    Map.of("SURESTATE_MAINTENANCE", order.getMaintenance(), "SURESTATE_REASON", order.getReason()));
+        }
+        return host.call("repair", host.node() + "-" + order.getId(), lock(), members, variables);
     }
 
     private void note(long order, String state, String failure) throws IOException {

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.calendar;
 
+import java.util.Map;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.JobSpec;
 import java.util.Collection;
@@ -26,6 +27,17 @@ public record ReservationCalendar(List<Window> windows, long now) {
                                         preallocated.stream()
                                                 .filter(kept -> !kept.names().isEmpty())
                                                 .map(kept -> kept.window(now)))
+                                .toList(),
+                        now);
+    }
+
+    /** Returns a copy in which the windows of these names begin by these times. */
+    public ReservationCalendar startingBy(Map<String, Long> starts) {
+        return starts.isEmpty()
+                ? this
+                : new ReservationCalendar(
+                        windows.stream()
+                                .map(window -> window.startingBy(starts.getOrDefault(window.name(), window.start())))
                                 .toList(),
                         now);
     }

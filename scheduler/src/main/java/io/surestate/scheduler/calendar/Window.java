@@ -69,6 +69,16 @@ public record Window(
         return reservation.getName();
     }
 
+    /** Returns whether the jobs that still run on its nodes when it begins are evicted. A rolling maintenance waits for them. */
+    public boolean preempts() {
+        return !preallocated && reservation.getMaintenance().isEmpty();
+    }
+
+    /** Returns this window with an earlier start. */
+    public Window startingBy(long time) {
+        return time < start ? new Window(reservation, time, end, preallocated, yieldsTo) : this;
+    }
+
     public boolean hasNode(String node) {
         return Collections.binarySearch(reservation.getNodesList(), node) >= 0;
     }
@@ -85,7 +95,7 @@ public record Window(
 
     /** Describes the window for users. */
     public String describe() {
-        return (preallocated ? "pre-allocation " + alias(name()) + " for a recurring job" : "reservation " + name())
+        return (preallocated ? "pre-allocation " + alias(name()) + " for a recurring job" : "reservation " + name() + (preempts() ? "" : " for rolling maintenance"))
                 + " ("
                 + Words.counted(reservation.getNodesCount(), "node") + ", "
                 + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000)

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.virtual;
 
+import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GangPlacement;
@@ -223,6 +224,12 @@ public final class VirtualCluster {
         return StatusReport.newBuilder()
                 .setNodeEpoch(node.getStatus().getEpoch())
                 .setSequence(node.getStatus().getReportSequence() + 1);
+    }
+
+    /** Reports what the hooks of a node have found. */
+    public void reportHealth(String node, HealthReport health) {
+        apply(Envelope.newBuilder()
+                .setReportTasks(ReportTasks.newBuilder().setNode(node).setReport(report(node).setHealth(health))));
     }
 
     /** Fences a node permanently. */

@@ -47,10 +47,10 @@ public record VisibleResources(List<ResourceKind<?>> kinds, List<String> tenants
                 .toList());
     }
 
-    /** Without the kinds that came after this feature level, which the clients of that level refuse in a list. */
-    public VisibleResources upTo(int level) {
+    /** Returns the kinds of an export, without those that came after this feature level, which its clients refuse in a list. */
+    public VisibleResources exportedAt(int level) {
         return new VisibleResources(
-                kinds.stream().filter(kind -> kind.level() <= level).toList(), tenants, visibility);
+                kinds.stream().filter(kind -> kind.isExported() && kind.level() <= level).toList(), tenants, visibility);
     }
 
     /** Refuses a kind that does not exist, or that is closed to the current caller. */

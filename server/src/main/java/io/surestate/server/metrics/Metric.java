@@ -226,6 +226,12 @@ public enum Metric {
             "1 while the rollout of a service's version has failed",
             "tenant",
             "service"),
+    MAINTENANCE_BATCHES(
+            Type.GAUGE,
+            "cluster_maintenance_batches",
+            "Batches of an unfinished rolling maintenance that are pending, emptying, repairing, checking, done or failed",
+            "maintenance",
+            "phase"),
     JOB_STALLED(
             Type.GAUGE,
             "cluster_job_stalled",

@@ -327,6 +327,9 @@ public final class FeatureLevels {
     /** Jobs of a tenant can share a named IMEX channel and its NVLink domain. */
     public static final int NAMED_CHANNELS = 13;
 
+    /** Rolling maintenance exists, with its cordons, reservations and repairs. */
+    public static final int MAINTENANCE = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

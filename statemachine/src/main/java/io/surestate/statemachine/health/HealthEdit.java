@@ -107,6 +107,14 @@ public final class HealthEdit {
                 .clearRepairError();
     }
 
+    /** Begins the repair that a rolling maintenance orders. It does not count as an attempt to mend a failure. */
+    public void beginMaintenance(String name) {
+        health.setRepairId(txn.index())
+                .setMaintenance(name)
+                .setRepairStartedMillis(txn.timestampMillis())
+                .clearRepairError();
+    }
+
     /** The operator has seen to the node. Failing checks stay, and so does the repair of a node that may still be running it. */
     public HealthEdit reset() {
         clearJobHooks();
@@ -135,6 +143,9 @@ public final class HealthEdit {
                 && isUnhealthy(health)
                 && txn.timestampMillis() - health.getRepairStartedMillis() >= NodeLimits.REPAIRS_REMEMBERED_MILLIS) {
             health.clearRepairs().clearRepairStartedMillis().clearRepairError();
+        }
+        if (health.getRepairId() == 0) {
+            health.clearMaintenance();
         }
         NodeHealth done = health.build();
         if (done.equals(NodeHealth.getDefaultInstance())) {

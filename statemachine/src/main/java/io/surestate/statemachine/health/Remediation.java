@@ -18,13 +18,17 @@ public final class Remediation {
                         .anyMatch(failure -> failure.getConfirmed() && failure.getDrain());
     }
 
+    /** Returns whether the node's repair hook could begin now. */
+    public static boolean canBeRepaired(NodeEntry node) {
+        NodeHealth health = node.node().getStatus().getHealth();
+        return node.ready() && node.allocations().isEmpty() && health.getRepairId() == 0 && health.getRepairsMax() > 0;
+    }
+
     public static boolean needsRepair(NodeEntry node) {
         NodeStatus status = node.node().getStatus();
         NodeHealth health = status.getHealth();
         return status.getCordon().getAutomatic()
-                && node.ready()
-                && node.allocations().isEmpty()
-                && health.getRepairId() == 0
+                && canBeRepaired(node)
                 && health.getRepairs() < health.getRepairsMax()
                 && health.getFailuresList().stream()
                         .anyMatch(failure -> failure.getConfirmed() || failure.getHook() != HookKind.HOOK_KIND_CHECK);

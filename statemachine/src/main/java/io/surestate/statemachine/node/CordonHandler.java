@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /**
  * Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Either replaces an automatic
- * cordon. Opening a node also forgets its failed starts, prologs, epilogs and repairs, and ends the probations of its devices; a failing check keeps it cordoned. Idempotent.
+ * cordon, and that of a rolling maintenance. Opening a node also forgets its failed starts, prologs, epilogs and repairs, and ends the probations of its devices; a failing check or a rolling maintenance keeps it cordoned. Idempotent.
  */
 public final class CordonHandler {
 
@@ -69,7 +69,7 @@ public final class CordonHandler {
 
     private static Outcome cordon(StateTransaction txn, Caller caller, CordonNode command, Node node) {
         Cordon before = node.getStatus().getCordon();
-        if (before.getDrain() && !command.getDrain() && !before.getAutomatic()) {
+        if (before.getDrain() && !command.getDrain() && !outlastsUncordon(before)) {
             return Outcomes.node(node);
         }
         long after = command.getDeadlineAfterMillis();
@@ -100,7 +100,7 @@ public final class CordonHandler {
         }
         boolean drains = node.getStatus().getCordon().getDrain();
         if (node.getStatus().hasCordon()
-                && !node.getStatus().getCordon().getAutomatic()
+                && !outlastsUncordon(node.getStatus().getCordon())
                 && drains != command.getDrain()) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
@@ -110,7 +110,7 @@ public final class CordonHandler {
         }
         Node.Builder opened = node.toBuilder();
         NodeStatus.Builder status = opened.getStatusBuilder();
-        if (!status.getCordon().getAutomatic()) {
+        if (!outlastsUncordon(status.getCordon())) {
             status.clearCordon();
         }
         NodeStarts.clear(status);
@@ -122,6 +122,10 @@ public final class CordonHandler {
         BootFaults.reset(txn, opened);
         new HealthEdit(txn, status).reset().commit();
         return put(txn, node, opened);
+    }
+
+    private static boolean outlastsUncordon(Cordon cordon) {
+        return cordon.getAutomatic() || !cordon.getMaintenance().isEmpty();
     }
 
     private static Outcome put(StateTransaction txn, Node node, Node.Builder changed) {

@@ -76,6 +76,7 @@ public final class ReservationKind extends ResourceKind<AdvanceReservation> {
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .clearNextStartMillis()
                 .clearRevision()
+                .clearMaintenance()
                 .clearNodes()
                 .addAllNodes(new TreeSet<>(requested.getNodesList()))
                 .clearTenants()

@@ -78,6 +78,11 @@ public abstract class ResourceKind<T extends Message> {
         return true;
     }
 
+    /** Returns whether a list of all kinds has the objects. An operation does not belong there, since applying an export would repeat it. */
+    public boolean isExported() {
+        return isDeclarative();
+    }
+
     /** The object as a caller sees it that is bound to this tenant (empty = to none); empty = not at all. */
     public Optional<T> visible(ClusterState state, T object, String tenant) {
         return Optional.of(object);

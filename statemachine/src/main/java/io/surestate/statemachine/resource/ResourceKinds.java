@@ -32,6 +32,7 @@ public final class ResourceKinds {
     public static final AccessKind ACCESS = new AccessKind();
     public static final UserKind USER = new UserKind();
     public static final JobClassKind JOB_CLASS = new JobClassKind();
+    public static final MaintenanceKind MAINTENANCE = new MaintenanceKind();
 
     /** By name. */
     public static final List<ResourceKind<?>> ALL = List.of(
@@ -44,6 +45,7 @@ public final class ResourceKinds {
             HISTORY_LIMITS,
             JOB_CLASS,
             JOB_IMPORT,
+            MAINTENANCE,
             POOL,
             QUEUE_SETTINGS,
             REGION,

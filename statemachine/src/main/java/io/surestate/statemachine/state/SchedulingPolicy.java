@@ -1,5 +1,7 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.v1.Maintenance;
+import java.util.stream.Stream;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.ClusterSettings;
@@ -75,13 +77,30 @@ public final class SchedulingPolicy {
         return table.of(KindCase.TENANT, Tenant.class).values();
     }
 
-    /** By name. */
+    /** Returns the stored reservations by name, and then those of rolling maintenances. */
     public Collection<AdvanceReservation> reservations() {
-        return table.of(KindCase.RESERVATION, AdvanceReservation.class).values();
+        Collection<AdvanceReservation> stored =
+                table.of(KindCase.RESERVATION, AdvanceReservation.class).values();
+        List<AdvanceReservation> rolling = maintenanceReservations();
+        return rolling.isEmpty()
+                ? stored
+                : Stream.concat(stored.stream(), rolling.stream()).toList();
+    }
+
+    /** Returns the reservations of the batches that rolling maintenances are emptying. */
+    public List<AdvanceReservation> maintenanceReservations() {
+        Collection<Maintenance> all =
+                table.of(KindCase.MAINTENANCE, Maintenance.class).values();
+        return all.isEmpty()
+                ? List.of()
+                : all.stream()
+                        .flatMap(one -> one.getStatus().getReservationsList().stream())
+                        .toList();
     }
 
     /** True only if no tenant and no reservation differs; cheap, for states derived from one another. */
     public boolean isSameAs(SchedulingPolicy other) {
-        return table.shares(KindCase.TENANT, other.table) && table.shares(KindCase.RESERVATION, other.table);
+        return table.shares(KindCase.TENANT, other.table) && table.shares(KindCase.RESERVATION, other.table)
+ && (table.shares(KindCase.MAINTENANCE, other.table) || maintenanceReservations().equals(other.maintenanceReservations()));
     }
 }

@@ -51,5 +51,7 @@ public enum SimFeature {
     /** The racks of {@link #IMEX_CHANNELS} are repartitioned into other cliques under running jobs, and merged again. */
     CLIQUE_CHANGES,
     /** Small jobs of all schedulers share named channels in the domains of {@link #IMEX_CHANNELS}. */
-    NAMED_CHANNELS
+    NAMED_CHANNELS,
+    /** Rolling maintenances repair all nodes, also by domain and with deadlines. Hooks fail, and an operator interferes. */
+    MAINTENANCE
 }

@@ -1,5 +1,6 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.testkit.check.MaintenanceRules;
 import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodePool;
@@ -235,6 +236,7 @@ final class SimInvariants {
                 }
             }
             expectNone(ClassLimitRules.problem(view.state()));
+            expectNone(MaintenanceRules.problem(view.state()));
             List<String> problems = Conservation.problems(view.state());
             expect(problems.isEmpty(), "conservation at " + view.revision() + " on " + server + ": " + problems);
         }

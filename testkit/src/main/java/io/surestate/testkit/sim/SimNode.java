@@ -1,5 +1,8 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.agent.core.NodeHealthService;
+import io.surestate.agent.core.ProgressService;
+import io.surestate.agent.fake.SimulatedRepairs;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.AgentIdentity;
 import io.surestate.agent.core.NodeSnapshot;
@@ -27,6 +30,8 @@ final class SimNode {
     private static final long BOOT_MILLIS_FIRST = 10_000;
     /** A machine that was asleep may take this long to kill what outlived its lease. */
     private static final long WAKE_MILLIS = 2L * SimWatchdog.ROUND_MILLIS;
+
+    private static final int REPAIR_FAILS_ONE_IN = 8;
 
     private final String name;
     private final String machine;
@@ -185,8 +190,17 @@ final class SimNode {
                                                         1 + bootMillis() / 1_000, Telemetry.getDefaultInstance())
                                                 .withCaps(power.enforced()))
                                         : Optional.empty(),
-                                new Random(world.random().nextLong())),
+                                new Random(world.random().nextLong()),
+                                repairHook(),
+                                List::of,
+                                ProgressService.NONE),
                         firstOpenMillis)));
+    }
+
+    private NodeHealthService repairHook() {
+        return world.settings().has(SimFeature.MAINTENANCE)
+                ? new SimulatedRepairs(() -> !world.faults().over() && random(REPAIR_FAILS_ONE_IN) == 0)
+                : NodeHealthService.NONE;
     }
 
     private TaskRunner runner(Boot now, SimPower power) {

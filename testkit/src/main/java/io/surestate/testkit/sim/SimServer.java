@@ -1,5 +1,6 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.server.subsystem.maintenance.MaintenanceController;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Settings;
 import io.surestate.log.v1.InitCluster;
@@ -126,6 +127,9 @@ final class SimServer {
                 new PowerController(core.controllerContext(), core.agents().telemetry()::enforcedCap, loop);
         core.controllers().add(power);
         core.controllers().add(SimServices.controller(core, power, loop));
+        if (world.settings().has(SimFeature.MAINTENANCE)) {
+            core.controllers().add(new MaintenanceController(core.controllerContext(), loop));
+        }
         world.pool().ifPresent(pool -> core.controllers().add(pool.controller(this, core, loop)));
         Running life = new Running(core, loop, lives);
         running = Optional.of(life);

@@ -128,6 +128,9 @@ public final class Simulation {
         if (settings.has(SimFeature.TURNS)) {
             new SimTurns(world, faults).begin();
         }
+        if (settings.has(SimFeature.MAINTENANCE)) {
+            new SimMaintenance(world).begin();
+        }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
         runUntil(settings.faultMillis());
@@ -179,7 +182,8 @@ public final class Simulation {
                         "not over " + settings.healMillis() + " ms after the last fault: " + unfinished.get());
             }
             runUntil(next);
-            unfinished = world.invariants().unfinished().or(() -> world.pool().flatMap(SimPool::unfinished));
+            unfinished = world.invariants().unfinished().or(() -> world.pool().flatMap(SimPool::unfinished))
+.or(() -> world.leader().flatMap(leader -> SimMaintenance.unfinished(leader.applyLoop().views().newest().state())));
         }
     }
 }

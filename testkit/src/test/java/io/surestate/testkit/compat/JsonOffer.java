@@ -53,6 +53,7 @@ final class JsonOffer {
             entry("job submit", List.of("-f JOB")),
             entry("job top", List.of("x")),
             entry("ledger history", List.of("x")),
+            entry("maintenance status", List.of("", "x")),
             entry("node get", List.of("x")),
             entry("node list", List.of("", "-w")),
             entry("node register", List.of("-f NODES")),

@@ -65,6 +65,11 @@ final class SimulatedRacks implements AutoCloseable {
         Files.createFile(Files.createDirectories(fabric.resolveSibling("down")).resolve(FakeNodes.name(tray)));
     }
 
+    /** Makes the repairs of a tray fail while the returned file exists. */
+    Path failRepair(int tray) throws IOException {
+        return Files.createFile(fabric.resolveSibling("repair-fails").resolve(FakeNodes.name(tray)));
+    }
+
     static void eventually(ThrowingRunnable assertion) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(250)).untilAsserted(assertion);
     }

@@ -97,6 +97,31 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void maintenancesFinishBesideServicesRacksPoolsAndArrays() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, Integer.getInteger("maintenanceSeeds", 12))
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(
+                                SimFeature.MAINTENANCE,
+                                SimFeature.SERVICES,
+                                SimFeature.IMEX_CHANNELS,
+                                SimFeature.ELASTIC_GANGS,
+                                SimFeature.NODE_POOL,
+                                SimFeature.ARRAYS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen)
+                .contains(
+                        "BATCH_PHASE_EMPTYING",
+                        "MAINTENANCE_PHASE_PAUSED",
+                        "MAINTENANCE_PHASE_FAILED",
+                        "MAINTENANCE_PHASE_CANCELLED",
+                        "MAINTENANCE_PHASE_COMPLETED");
+    }
+
+    @Test
+    @Tag("simulation")
     void jobsRollBackOrNeverStartTwice() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, 20)

@@ -32,7 +32,7 @@ final class Intruders {
         ClusterState state = tracker.state();
         Map<String, Intruder> intruders = new TreeMap<>();
         for (Window window : calendar.active()) {
-            if (window.preallocated()) {
+            if (!window.preempts()) {
                 continue;
             }
             window.reservation().getNodesList().stream()

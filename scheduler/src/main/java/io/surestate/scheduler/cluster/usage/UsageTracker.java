@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.usage;
 
+import io.surestate.scheduler.calendar.LastEnds;
 import io.surestate.api.node.AttachConditions;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
@@ -62,6 +63,9 @@ public final class UsageTracker {
 
     private DecayedUsage past;
     private List<PreallocatedNodes> preallocated = List.of();
+    /** Holds when the nodes of each reservation of a rolling maintenance will be empty. */
+    private Map<String, Long> emptyingEnds = Map.of();
+
     private long releaseCount;
     private long inventoryChangeCount;
     private long lastingChangeCount;
@@ -139,7 +143,7 @@ public final class UsageTracker {
 
     /** Returns the advance reservations and pre-allocations at a timestamp. */
     public ReservationCalendar calendar(long time) {
-        return ReservationCalendar.at(state.policy().reservations(), time).with(preallocated);
+        return ReservationCalendar.at(state.policy().reservations(), time).startingBy(emptyingEnds).with(preallocated);
     }
 
     public CompletingJobs completing() {
@@ -214,6 +218,7 @@ public final class UsageTracker {
                 || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList())
                 || !rules.holdIn(next);
         following = next;
+        emptyingEnds = LastEnds.ofMaintenanceReservations(next, now);
         if (recount) {
             charges.shares().forEach(changedTenants::add);
             charges = new JobCharges();

@@ -51,7 +51,7 @@ public final class NamedNodes {
                 : reservation;
     }
 
-    /** A reservation gets the nodes of its domains. A budget or a fabric pool gets the id of an NVLink domain instead of its name. */
+    /** A reservation or a maintenance gets the nodes of its domains. A budget or a fabric pool gets the id of an NVLink domain instead of its name. */
     public ConfigResource resolve(ConfigResource resource) {
         if (!namesDomain(resource)) {
             return resource;
@@ -59,6 +59,12 @@ public final class NamedNodes {
         ConfigResource.Builder resolved = resource.toBuilder();
         if (resource.hasReservation()) {
             return resolved.setReservation(resolve(resource.getReservation())).build();
+        }
+        if (resource.hasMaintenance()) {
+            resolved.getMaintenanceBuilder()
+                    .clearNodes()
+                    .addAllNodes(resolve(resource.getMaintenance().getNodesList(), DomainNames::takesCordon));
+            return resolved.build();
         }
         Members.Builder members = resource.hasBudget()
                 ? resolved.getBudgetBuilder().getMembersBuilder()
@@ -74,6 +80,7 @@ public final class NamedNodes {
     /** Returns whether {@link #resolve(ConfigResource)} may change the resource. */
     public static boolean namesDomain(ConfigResource resource) {
         return hasDomain(resource.getReservation().getNodesList())
+ || hasDomain(resource.getMaintenance().getNodesList())
                 || Stream.of(
                                 resource.getBudget().getMembers(),
                                 resource.getFabricpool().getMembers())

@@ -165,6 +165,7 @@ public final class GroupCommit {
                     REMOVE_NODE,
                     LABEL_NODE,
                     REMEDIATE_NODE,
+                    ADVANCE_MAINTENANCE,
                     FREEZE_CLUSTER,
                     UNFREEZE_CLUSTER,
                     SET_ACCELERATOR,

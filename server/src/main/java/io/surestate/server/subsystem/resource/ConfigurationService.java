@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.resource;
 
+import io.surestate.api.limits.MaintenanceLimits;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
@@ -78,6 +79,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         if (reservations > 0) {
             Problems.range("reservations", reservations, 1, SchedulingLimits.RESERVATIONS_MAX);
         }
+        Problems.range("maintenances", given.stream().filter(ConfigResource::hasMaintenance).count(), 0, MaintenanceLimits.MAINTENANCES_MAX);
         return reads.linearizable().thenCompose(Callers.bound(view -> {
             NamedNodes nodes = new NamedNodes(view.state());
             return next.apply(given.stream().map(nodes::resolve).toList());
@@ -256,7 +258,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         Replies.read(caller, () -> {
             VisibleResources visible = request.getKindsCount() == 0
                     ? VisibleResources.all()
-                            .upTo(request.getAllKinds() ? FeatureLevels.NEWEST : FeatureLevels.RESOURCE_KINDS)
+                            .exportedAt(request.getAllKinds() ? FeatureLevels.NEWEST : FeatureLevels.RESOURCE_KINDS)
                     : VisibleResources.of("kinds", request.getKindsList());
             return reads.view(request.getRead())
                     .thenApply(view -> ListResourcesResponse.newBuilder()

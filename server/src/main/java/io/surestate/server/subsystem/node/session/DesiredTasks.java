@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.v1.Maintenance;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.api.AgentFeatures;
 import io.surestate.api.JobGates;
 import io.surestate.api.Roles;
@@ -68,7 +70,7 @@ final class DesiredTasks {
                 .node(node)
                 .map(entry -> entry.node().getStatus().getHealth())
                 .filter(health -> health.getRepairId() != 0)
-                .ifPresent(health -> desired.setRepair(repair(health)));
+                .ifPresent(health -> desired.setRepair(repair(rankCache.state(), health)));
         DesiredState limited =
                 DesiredStateLimit.apply(desired.addAllGangs(gangs.values()).build());
         Collection<Segment> segments =
@@ -86,10 +88,13 @@ final class DesiredTasks {
                         .build();
     }
 
-    private static RepairOrder repair(NodeHealth health) {
+    private static RepairOrder repair(ClusterState state, NodeHealth health) {
+        Maintenance ordering = ResourceKinds.MAINTENANCE.in(state).get(health.getMaintenance());
         return RepairOrder.newBuilder()
                 .setId(health.getRepairId())
-                .setAttempt(health.getRepairs())
+                .setAttempt(health.getMaintenance().isEmpty() ? health.getRepairs() : 1)
+                .setMaintenance(health.getMaintenance())
+                .setReason(ordering == null ? "" : ordering.getReason())
                 .addAllFailures(health.getFailuresList())
                 .build();
     }

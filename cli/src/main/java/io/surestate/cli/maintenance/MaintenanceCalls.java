@@ -1,0 +1,62 @@
+package io.surestate.cli.maintenance;
+
+import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.command.CliException;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigurationGrpc;
+import java.util.function.Consumer;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetResourceRequest;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.cli.resource.MaintenanceTable;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.command.connect.Session;
+import io.surestate.client.SurestateException;
+
+/** Reads and changes one maintenance. */
+record MaintenanceCalls(Session session, String name) {
+    static final String NAME = "Name of the maintenance.";
+
+    private static final int ATTEMPTS = 10;
+
+    Maintenance get() {
+        GetResourceRequest request =
+                GetResourceRequest.newBuilder().setKind("maintenance").setName(name).build();
+        return session.call(ConfigurationGrpc.getGetResourceMethod(), request)
+                .getResource()
+                .getMaintenance();
+    }
+
+    /** Stores the maintenance if it has this revision, or for 0 if it does not exist. */
+    void put(Maintenance.Builder maintenance, long revision, String requestId) {
+        session.call(
+                ConfigurationGrpc.getApplyResourcesMethod(),
+                ApplyResourcesRequest.newBuilder()
+                        .setHeader(session.header(requestId))
+                        .addResources(ConfigResource.newBuilder()
+                                .setExpectedRevision(revision)
+                                .setMaintenance(maintenance.clearStatus()))
+                        .build());
+    }
+
+    /** Edits a maintenance that has not finished, and starts again if somebody else has changed it meanwhile. */
+    void change(Consumer<Maintenance.Builder> edit) {
+        for (int attempt = 1; ; attempt++) {
+            Maintenance stored = get();
+            if (Maintenances.isFinished(stored) || stored.getCancelled()) {
+                throw CliException.refused("ILLEGAL_STATE: maintenance " + name + " is "
+                        + MaintenanceTable.phase(stored) + " (expected: one that is running, paused or failed)");
+            }
+            Maintenance.Builder changed = stored.toBuilder();
+            edit.accept(changed);
+            try {
+                put(changed, stored.getRevision(), "");
+                return;
+            } catch (SurestateException refused) {
+                if (refused.code() != ErrorCode.ERROR_CODE_GENERATION_MISMATCH || attempt == ATTEMPTS) {
+                    throw refused;
+                }
+            }
+        }
+    }
+}

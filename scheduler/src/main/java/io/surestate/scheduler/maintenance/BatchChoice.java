@@ -1,0 +1,59 @@
+package io.surestate.scheduler.maintenance;
+
+import io.surestate.api.v1.BatchPhase;
+import java.util.Comparator;
+import io.surestate.scheduler.calendar.LastEnds;
+import java.util.List;
+import io.surestate.api.v1.MaintenanceBatch;
+
+/** Chooses the batches that empty next. Pure. */
+final class BatchChoice {
+    /** A rack with a node that is down comes last, so that the node has time to return. */
+    private static final Comparator<Candidate> SOONEST = Comparator.comparing(
+                    (Candidate one) -> one.occupancy().hasNodesDown())
+            .thenComparing(Candidate::neverEmpties)
+            .thenComparing(one -> !one.occupancy().canBeRepaired())
+            .thenComparingLong(one -> one.occupancy().emptyBy())
+            .thenComparingInt(one -> one.occupancy().occupants().size())
+            .thenComparingInt(Candidate::index);
+
+    /** This is a batch that is pending or emptying. */
+    record Candidate(int index, MaintenanceBatch.Builder batch, Occupancy occupancy) {
+        boolean isEmptying() {
+            return batch.getPhase() == BatchPhase.BATCH_PHASE_EMPTYING;
+        }
+
+        boolean neverEmpties() {
+            return occupancy.emptyBy() == LastEnds.NEVER;
+        }
+    }
+
+    private BatchChoice() {}
+
+    /**
+     * Returns at most so many batches. One that is emptying stays, since it has turned away jobs already. It yields only to a batch that
+     * can be repaired before it is empty, or if it waits for a job without a time limit.
+     *
+     * @param nextTurn is when a repair that begins now would be over
+     */
+    static List<Candidate> of(List<Candidate> all, long slots, long nextTurn) {
+        List<Candidate> sorted = all.stream()
+                .filter(one -> one.occupancy().obstacle().isEmpty())
+                .sorted(SOONEST)
+                .toList();
+        return sorted.stream()
+                .sorted(Comparator.comparingInt(one -> rank(one, nextTurn)))
+                .limit(Math.max(0, slots))
+                .toList();
+    }
+
+    private static int rank(Candidate one, long nextTurn) {
+        if (one.neverEmpties()) {
+            return one.isEmptying() ? 4 : 5;
+        }
+        if (one.isEmptying()) {
+            return one.occupancy().emptyBy() <= nextTurn ? 0 : 2;
+        }
+        return one.occupancy().canBeRepaired() && !one.occupancy().hasNodesDown() ? 1 : 3;
+    }
+}
