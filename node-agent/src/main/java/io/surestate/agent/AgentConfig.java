@@ -201,6 +201,8 @@ public record AgentConfig(
      *     whose bandwidth they hold. {@code NEVER}: none. Default: {@code AUTO}.
      * @param cleanGpus Which memory keeps an NVIDIA GPU from its next task. {@code AUTO}: what no process owns, if the GPU was
      *     unused when its task began. {@code ALWAYS}: also that of processes. {@code OFF}: none. Default: {@code AUTO}.
+     * @param isolateGpuMemory Where the memory of GPUs is in NUMA nodes, whether a task's cpuset omits those of other tasks'
+     *     GPUs. {@code node test} then needs an {@code ssctl} of 0.8.0 or newer. Default: {@code false}.
      */
     public record Drivers(
             @Nullable Boolean pinCores,
@@ -218,7 +220,8 @@ public record AgentConfig(
             @Nullable Boolean isolateJobs,
             @Nullable Boolean waitForCheckpointDir,
             @Nullable RdmaPolicy rdma,
-            @Nullable CleanGpus cleanGpus) {
+            @Nullable CleanGpus cleanGpus,
+            @Nullable Boolean isolateGpuMemory) {
         private static final long PROCESSES_MAX_DEFAULT = 16_384;
         private static final long PROCESSES_MAX_MAX = 4_194_304;
 
@@ -249,6 +252,7 @@ public record AgentConfig(
             waitForCheckpointDir = waitForCheckpointDir == null || waitForCheckpointDir;
             rdma = rdma == null ? RdmaPolicy.AUTO : rdma;
             cleanGpus = cleanGpus == null ? CleanGpus.AUTO : cleanGpus;
+            isolateGpuMemory = isolateGpuMemory != null && isolateGpuMemory;
             runtime = orEmpty(runtime);
             images = absolute("drivers.images", images);
             mounts = absolute("drivers.mounts", mounts);
@@ -276,7 +280,7 @@ public record AgentConfig(
 
         static Drivers ordinary() {
             return new Drivers(
-                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
     }
 

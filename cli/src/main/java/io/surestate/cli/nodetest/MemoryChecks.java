@@ -94,7 +94,7 @@ final class MemoryChecks {
         node.node().getSpec().getNumaList().stream()
                 .filter(numa -> numa.getMemoryBytes() > 0)
                 .forEach(numa -> offered.add(numa.getId()));
-        // A task gets only the memory of its own GPUs. Which ones those are is unknown if other tenants hold some.
+        // A task may get only the memory of its own GPUs. Which ones those are is unknown if other tenants hold some.
         List<String> held = node.requested() < node.free().size()
                 ? List.of()
                 : node.free().stream().map(Device::getPciAddress).toList();

@@ -40,19 +40,10 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
         };
     }
 
-    /** The NUMA node of a MIG instance is unknown, so the page cache of all nodes without cores counts for it. */
     @Override
     public long pageCacheBytes(Device device) {
-        Path nodes = sysfs.resolve("devices/system/node");
-        List<Path> own = device.getParentPlusOne() > 0
-                ? SysfsFiles.list(nodes).stream()
-                        .filter(node -> SysfsFiles.text(node.resolve("cpulist")).isBlank())
-                        .toList()
-                : new GpuMemoryNodes(proc, sysfs)
-                        .of(device).stream()
-                                .map(node -> nodes.resolve("node" + node))
-                                .toList();
-        return own.stream()
+        return new GpuMemoryNodes(proc, sysfs).of(device).stream()
+                .map(node -> sysfs.resolve("devices/system/node/node" + node))
                 .flatMap(node -> PAGE_CACHE
                         .matcher(SysfsFiles.text(node.resolve("meminfo")))
                         .results())

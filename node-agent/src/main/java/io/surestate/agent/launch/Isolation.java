@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * @param groups empty = limits are not enforced
  * @param node the latest discovered spec
  * @param processesMax per task, threads included
+ * @param isolatesGpuMemory whether every task is kept off the NUMA nodes of other tasks' GPUs
  */
 public record Isolation(
         Optional<ControlGroups> groups,
@@ -44,6 +45,7 @@ public record Isolation(
         long processesMax,
         RdmaAccess rdma,
         GpuMemoryNodes gpuMemory,
+        boolean isolatesGpuMemory,
         ImexDevices imex) {
     private static final Logger LOG = LoggerFactory.getLogger(Isolation.class);
     private static final int WHOLE_CORE_MILLI = 1_000;
@@ -57,6 +59,7 @@ public record Isolation(
                 processesMax,
                 RdmaAccess.of(RdmaPolicy.AUTO),
                 new GpuMemoryNodes(Path.of("/proc"), Path.of("/sys")),
+                false,
                 ImexDevices.OF_THIS_NODE);
     }
 
@@ -132,7 +135,7 @@ public record Isolation(
         boolean burst = !wholeCores && task.getGroup().getResources().getCpuBurst();
         return new CgroupLimits(
                 cores,
-                new MemoryNodes(node.get(), gpuMemory).of(task, cores),
+                new MemoryNodes(node.get(), gpuMemory, isolatesGpuMemory).of(task, cores),
                 wholeCores || burst ? 0 : cpuMilli,
                 claim.getMemoryBytes() == 0 ? 0 : claim.getMemoryBytes() + pooledMemoryBytes(task),
                 processesMax,

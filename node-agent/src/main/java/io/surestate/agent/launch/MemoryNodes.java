@@ -14,10 +14,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the NUMA nodes that a task may take memory from. The memory of other tasks' GPUs is not among them, since the kernel would put
- * the task's page cache there. Thread-safe.
+ * Chooses the NUMA nodes that a task may take memory from. Thread-safe.
+ *
+ * @param isolatesGpus keeps also a task that is not aligned off the memory of other tasks' GPUs, where the kernel would put its page cache
  */
-record MemoryNodes(NodeSpec node, GpuMemoryNodes gpuMemory) {
+record MemoryNodes(NodeSpec node, GpuMemoryNodes gpuMemory, boolean isolatesGpus) {
     /** Returns none if the task may use all. */
     NavigableSet<Integer> of(DesiredTask task, Set<Integer> cores) {
         List<Device> devices = ownAndPeers(task);
@@ -25,6 +26,7 @@ record MemoryNodes(NodeSpec node, GpuMemoryNodes gpuMemory) {
                 task.getGroup().getResources().getNumaAligned() ? aligned(task, cores) : new TreeSet<>();
         // A device that a plug-in lists without its address could be any of the GPUs.
         if (nodes.isEmpty()
+                && isolatesGpus
                 && gpuMemory.exist()
                 && devices.stream().noneMatch(device -> device.getPciAddress().isEmpty())) {
             nodes.addAll(gpuMemory.withCpus());

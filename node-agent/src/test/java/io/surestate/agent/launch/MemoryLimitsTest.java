@@ -68,6 +68,7 @@ class MemoryLimitsTest {
     class WithCoherentGpus {
         private final NodeSpec.Builder node = NodeSpec.newBuilder();
         private final DesiredTask.Builder task = Tasks.shell(1, "true").toBuilder();
+        private boolean isolates = true;
 
         @TempDir
         Path root;
@@ -107,7 +108,7 @@ class MemoryLimitsTest {
                             node::build,
                             0,
                             RdmaAccess.of(RdmaPolicy.AUTO),
-                            new GpuMemoryNodes(root, root),
+                            new GpuMemoryNodes(root, root), isolates,
                             ImexDevices.OF_THIS_NODE)
                     .bounds(task.build())
                     .numaNodes();
@@ -124,6 +125,15 @@ class MemoryLimitsTest {
             task.addDevicePeersBuilder().addOrdinals(2);
             assertThat(numaNodes(false)).containsExactly(0, 1, 10, 18, 34);
             assertThat(numaNodes(true)).containsExactly(0, 10, 18);
+        }
+
+        @Test
+        void byDefaultOnlyAnAlignedTaskIsBound() {
+            isolates = false;
+            hold(1);
+
+            assertThat(numaNodes(false)).isEmpty();
+            assertThat(numaNodes(true)).containsExactly(0, 10);
         }
 
         @Test

@@ -109,7 +109,7 @@ class ImexTasksTest {
                     () -> node,
                     60,
                     RdmaAccess.of(RdmaPolicy.AUTO),
-                    new GpuMemoryNodes(root, root),
+                    new GpuMemoryNodes(root, root), false,
                     imex);
             TaskStage stage = new ImexStage(imex, () -> false);
             try (ProcessDriver driver = new ProcessDriver(
