@@ -42,6 +42,11 @@ public record AvoidedNodes(
         this(excluded, disfavored, Set.of(), FileSystemFilter.NONE);
     }
 
+    /** Returns a copy that never uses these nodes, and disfavors none. */
+    public AvoidedNodes excludingOnly(Set<String> nodes) {
+        return new AvoidedNodes(nodes, List.of(), oversized, hung, channel);
+    }
+
     public AvoidedNodes withOversized(Set<String> nodes) {
         return nodes.isEmpty() ? this : new AvoidedNodes(excluded, disfavored, nodes, hung, channel);
     }

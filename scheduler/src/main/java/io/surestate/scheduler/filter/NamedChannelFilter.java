@@ -1,5 +1,6 @@
 package io.surestate.scheduler.filter;
 
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.Supernodes;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.capacity.NodeRow;
@@ -32,8 +33,12 @@ public record NamedChannelFilter(String tenant, String channel, String domain, i
 
     @Override
     public boolean allows(NodeRow node) {
-        return number < node.spec().getImexChannels()
-                && (domain.isEmpty() || domain.equals(Supernodes.nvlinkDomain(node.spec())));
+        return number < node.spec().getImexChannels() && isInDomain(node.spec());
+    }
+
+    /** Returns whether the node is in the channel's domain, or the job may still choose one. */
+    public boolean isInDomain(NodeSpec node) {
+        return domain.isEmpty() || domain.equals(Supernodes.nvlinkDomain(node));
     }
 
     @Override

@@ -249,6 +249,11 @@ public final class ClusterState {
         return nodes.quarantines();
     }
 
+    /** Returns the nodes that have conditions, by name. */
+    public List<NodeEntry> nodesWithConditions() {
+        return nodes.conditions().stream().map(name -> node(name).orElseThrow()).toList();
+    }
+
     /** Returns the nodes with a greater name than the given one, by name. */
     public Collection<NodeEntry> nodesAfter(String name) {
         return nodes.byName().tailMap(name, false).values();

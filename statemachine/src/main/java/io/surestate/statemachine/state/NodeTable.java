@@ -16,6 +16,7 @@ import org.pcollections.TreePSet;
  * @param cordoned names of the nodes that are cordoned
  * @param probation names of the nodes that have devices on probation
  * @param quarantines names of the nodes that have quarantined devices
+ * @param conditions names of the nodes that have conditions
  * @param ofCluster totals and usage of cluster-wide resources
  * @param bytes estimated heap of the nodes, without their allocations
  */
@@ -25,6 +26,7 @@ record NodeTable(
         TreePSet<String> cordoned,
         TreePSet<String> probation,
         TreePSet<String> quarantines,
+        TreePSet<String> conditions,
         AllocationIndex byOwner,
         ConsumableTable ofCluster,
         int allocations,
@@ -33,6 +35,7 @@ record NodeTable(
     static final NodeTable EMPTY = new NodeTable(
             TreePMap.empty(),
             TreePMap.empty(),
+            TreePSet.empty(),
             TreePSet.empty(),
             TreePSet.empty(),
             TreePSet.empty(),
@@ -54,7 +57,7 @@ record NodeTable(
     NodeTable counting(List<Countable> consumables) {
         ConsumableTable changed = ofCluster.counting(consumables);
         return new NodeTable(
-                byName, nameById, cordoned, probation, quarantines, byOwner, changed, allocations, bytes, shortNames);
+                byName, nameById, cordoned, probation, quarantines, conditions, byOwner, changed, allocations, bytes, shortNames);
     }
 
     NodeTable with(Node node) {
@@ -68,6 +71,7 @@ record NodeTable(
                 with(cordoned, node.getName(), entry.cordoned()),
                 with(probation, node.getName(), entry.probationEndsMillis() != Long.MAX_VALUE),
                 with(quarantines, node.getName(), node.getStatus().getQuarantinedCount() > 0),
+ with(conditions, node.getName(), node.getStatus().getConditionsCount() > 0),
                 byOwner,
                 ofCluster,
                 allocations,
@@ -99,6 +103,7 @@ record NodeTable(
                 cordoned.minus(name),
                 probation.minus(name),
                 quarantines.minus(name),
+ conditions.minus(name),
                 byOwner,
                 ofCluster,
                 allocations,
@@ -115,6 +120,7 @@ record NodeTable(
                 cordoned,
                 probation,
                 quarantines,
+                conditions,
                 before.map(known -> byOwner.with(known, allocation)).orElseGet(() -> byOwner.with(allocation)),
                 before.map(ofCluster::minus).orElse(ofCluster).plus(allocation),
                 allocations + (before.isPresent() ? 0 : 1),
@@ -136,6 +142,7 @@ record NodeTable(
                 cordoned,
                 probation,
                 quarantines,
+                conditions,
                 index,
                 consumables,
                 allocations + stored.size(),
@@ -152,6 +159,7 @@ record NodeTable(
                 cordoned,
                 probation,
                 quarantines,
+                conditions,
                 byOwner.without(live),
                 ofCluster.minus(live),
                 allocations - 1,

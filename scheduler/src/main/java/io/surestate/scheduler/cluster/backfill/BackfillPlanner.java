@@ -167,12 +167,11 @@ public final class BackfillPlanner {
                 PlacementViews.emptied(state, state.consumables().capacity()),
                 job.gangOnAnyDomains(tracker)
                         .smallest()
-                        .avoiding(new AvoidedNodes(
-                                suspects,
-                                List.of(),
-                                requests.oversized(tracker),
-                                tracker.hungPaths().filterFor(job.job()),
-                                requests.key.channel())),
+                        .avoiding(AvoidedNodes.NONE
+                                .excludingOnly(suspects)
+                                .withOversized(requests.oversized(tracker))
+                                .withHung(tracker.hungPaths().filterFor(job.job()))
+                                .withChannel(requests.key.channel())),
                 NodeScope.outside(closedTo(job, now)));
         requests.excludedAtInventory = tracker.inventoryChangeCount();
         requests.excluded = others.isEmpty() ? Set.of() : suspects;

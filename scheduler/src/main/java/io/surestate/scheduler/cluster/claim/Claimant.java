@@ -111,12 +111,7 @@ public record Claimant(
                         .filter(variant -> any.variants().size() == 1
                                 || kept.stream().allMatch(one -> isOf(tracker, variant, one)))
                         .toList())
-                .avoiding(new AvoidedNodes(
-                        excluded,
-                        List.of(),
-                        any.avoided().oversized(),
-                        any.avoided().hung(),
-                        any.avoided().channel()))
+                .avoiding(any.avoided().excludingOnly(excluded))
                 .smallest();
         int missing = job.getSpec().getGroupsList().stream()
                 .mapToInt(group -> Math.max(0, GroupSize.min(group) - tasks(gang, group)))

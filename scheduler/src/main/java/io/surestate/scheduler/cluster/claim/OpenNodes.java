@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.claim;
 
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Domain;
@@ -135,11 +136,9 @@ public record OpenNodes(
     public Predicate<String> usable(Claimant claimant) {
         Predicate<String> anywhere = tracker.eligibleNodes()
                 .contains(tracker.eligibleNodes().of(claimant.gang().variants()));
-        String domain = claimant.gang().avoided().channel().domain();
-        Predicate<String> eligible = domain.isEmpty()
-                ? anywhere
-                : anywhere.and(
-                        node -> Supernodes.nvlinkDomain(tracker.spec(node)).equals(domain));
+        NamedChannelFilter channel = claimant.gang().avoided().channel();
+        Predicate<String> eligible =
+                channel.domain().isEmpty() ? anywhere : anywhere.and(node -> channel.isInDomain(tracker.spec(node)));
         List<Window> closed = closedTo(claimant);
         Set<String> reserved = binding(claimant).reserved().nodes();
         return closed.isEmpty() && reserved.isEmpty()

@@ -65,18 +65,26 @@ public record NvlinkReason(String partitioned, String missingLinks) {
         return count > 1 ? "; ...)" : ")";
     }
 
+    /** Returns whether the job asks anything of NVLink. For other jobs the caller need not look at the nodes. */
+    public static boolean concerns(JobSpec job) {
+        return needsDomain(job) || needsLinks(job);
+    }
+
     /** Returns what concerns this job, or an empty text. */
     public String describe(JobSpec job) {
-        boolean needsDomain = Stream.concat(
-                        Stream.of(job.getTopology()),
-                        job.getGroupsList().stream().map(TaskGroup::getTopology))
+        return Stream.of(needsDomain(job) ? partitioned : "", needsLinks(job) ? missingLinks : "")
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static boolean needsDomain(JobSpec job) {
+        return Stream.concat(Stream.of(job.getTopology()), job.getGroupsList().stream().map(TaskGroup::getTopology))
                 .flatMap(topology ->
                         Stream.concat(GroupRequest.requiredLevels(topology), Stream.of(topology.getSliceLevel())))
                 .anyMatch(Supernodes.NVLINK::equals);
-        boolean needsLinks = job.getGroupsList().stream()
-                .anyMatch(group -> group.getResources().getDeviceLinkBitsPerSecond() > 0);
-        return Stream.of(needsDomain ? partitioned : "", needsLinks ? missingLinks : "")
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
+    }
+
+    private static boolean needsLinks(JobSpec job) {
+        return job.getGroupsList().stream().anyMatch(group -> group.getResources().getDeviceLinkBitsPerSecond() > 0);
     }
 }

@@ -215,7 +215,6 @@ final class PlacementFailures {
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
-        nvlink = nvlink.or(() -> Optional.of(NvlinkReason.of(tracker.state())));
         unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
         Optional<ImexFilter> imex = tracker.imex().filterFor(tracker.state(), entry.job());
         NodeScope open = imex.map(scope::with).orElse(scope);
@@ -229,10 +228,18 @@ final class PlacementFailures {
                                 misfit,
                                 ExceededBudgetReason.of(tracker.state(), entry.job(), misfit),
                                 withheld.orElseThrow(),
-                                nvlink.orElseThrow().describe(entry.job().getSpec()),
+                                nvlinkReason(entry.job().getSpec()),
                                 QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
                                 unready.orElseThrow().describe(entry.job()))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
+    }
+
+    private String nvlinkReason(JobSpec job) {
+        if (!NvlinkReason.concerns(job)) {
+            return "";
+        }
+        nvlink = nvlink.or(() -> Optional.of(NvlinkReason.of(tracker.state())));
+        return nvlink.orElseThrow().describe(job);
     }
 }

@@ -95,6 +95,9 @@ public final class Feasibility {
             JobSpec relaxed = UnsettledFabric.withoutDomains(UnsettledFabric.withoutLinks(requested));
             return refusalOn(PlacementViews::empty, state, job, relaxed).isEmpty();
         }
+        if (!NvlinkReason.concerns(requested)) {
+            return false;
+        }
         NvlinkReason fabric = NvlinkReason.of(state);
         JobSpec relaxed = fabric.missingLinks().isEmpty() ? requested : UnsettledFabric.withoutLinks(requested);
         return !fabric.describe(requested).isEmpty()

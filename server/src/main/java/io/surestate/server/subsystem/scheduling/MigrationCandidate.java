@@ -43,7 +43,7 @@ record MigrationCandidate(String jobUid, List<Allocation> allocations, String re
         TreeMap<String, Cause> causes = new TreeMap<>();
         Set<String> affected = new TreeSet<>(telemetry.underSeverePressure());
         affected.addAll(state.nodesWithQuarantines());
-        for (NodeEntry node : state.nodes()) {
+        for (NodeEntry node : state.nodesWithConditions()) {
             fabricOutage(node, nowMillis)
                     .ifPresent(outage -> affected.add(node.node().getName()));
         }

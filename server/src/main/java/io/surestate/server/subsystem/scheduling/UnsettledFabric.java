@@ -12,17 +12,22 @@ import java.util.List;
 final class UnsettledFabric {
     private UnsettledFabric() {}
 
-    /** Returns whether a node has yet to complete its first registration with a fabric, so that its domain and links are unknown. */
+    /**
+     * Returns whether a node has yet to complete its first registration with a fabric, so that its domain and links are unknown. A node
+     * whose driver does not work counts only in a cluster that has NVLink domains.
+     */
     static boolean hasNewTrays(ClusterState state) {
-        return state.nodes().stream()
-                .filter(NodeEntry::registered)
-                .map(NodeEntry::node)
-                .anyMatch(node -> {
-                    List<DeviceCondition> conditions = DeviceCondition.of(node.getStatus());
-                    return Supernodes.nvlinkDomain(node.getSpec()).isEmpty()
-                            && (conditions.contains(DeviceCondition.NVLINK_FABRIC)
-                                    || conditions.contains(DeviceCondition.NVIDIA_DRIVER));
-                });
+        List<DeviceCondition> conditions = state.nodesWithConditions().stream()
+                .filter(entry -> entry.registered() && !isInDomain(entry))
+                .flatMap(entry -> DeviceCondition.of(entry.node().getStatus()).stream())
+                .toList();
+        return conditions.contains(DeviceCondition.NVLINK_FABRIC)
+                || (conditions.contains(DeviceCondition.NVIDIA_DRIVER)
+                        && state.nodes().stream().anyMatch(UnsettledFabric::isInDomain));
+    }
+
+    private static boolean isInDomain(NodeEntry entry) {
+        return !Supernodes.nvlinkDomain(entry.node().getSpec()).isEmpty();
     }
 
     /** Returns the job without what it asks of NVLink domains. */

@@ -58,6 +58,18 @@ class FeasibilityTest {
     }
 
     @Test
+    void aBrokenDriverPromisesNoDomainInAClusterWithoutTrays() {
+        Hello.Builder hello = LoneServer.hello("n1", "i", 4).toBuilder();
+        hello.getConditionsBuilder().addConditionsBuilder().setName("nvidia-driver").setReason("not loaded");
+        server.core().agents().hello(new NoAgent(), hello.build());
+        register("n2");
+        assertThat(refusalInOneDomain(2)).isPresent();
+
+        registerTray("n3", new UUID(0, 1) + ".1");
+        assertThat(refusalInOneDomain(2)).isEmpty();
+    }
+
+    @Test
     void aJobWaitsForTraysThatHaveYetToRegisterWithTheirFabric() {
         registerTray("n1", "");
         registerTray("n2", "");
