@@ -160,6 +160,13 @@ public final class Autoscaler {
             wakeAt(reserved.dueMillis());
             wanted.addAll(reserved.wanted());
         });
+        // An idle node of an emptying rack stays on, or it would miss its update.
+        state.policy().maintenanceReservations().stream()
+                .flatMap(reservation -> reservation.getNodesList().stream())
+                .filter(name -> state.node(name)
+                        .filter(entry -> PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_ON)
+                        .isPresent())
+                .forEach(wanted::add);
         for (String name : wanted) {
             Optional<NodeEntry> node = state.node(name);
             if (needed.contains(name) || node.isEmpty()) {

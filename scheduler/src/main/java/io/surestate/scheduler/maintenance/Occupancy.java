@@ -1,5 +1,7 @@
 package io.surestate.scheduler.maintenance;
 
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.CheckpointSignal;
@@ -75,7 +77,9 @@ final class Occupancy {
 
     /** A suspected node is not down, since it may only have missed some heartbeats. */
     static boolean isDown(NodeEntry node) {
-        return !node.ready() && node.node().getStatus().getState() != NodeState.NODE_STATE_SUSPECTED;
+        NodeStatus status = node.node().getStatus();
+        boolean switchedOff = status.hasPoolMember() && status.getPoolMember().getPhase() != PoolPhase.POOL_PHASE_ON;
+        return switchedOff || (!node.ready() && status.getState() != NodeState.NODE_STATE_SUSPECTED);
     }
 
     /** Returns the nodes that are neither skipped nor removed. */

@@ -1,5 +1,10 @@
 package io.surestate.scheduler.summary;
 
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.MaintenanceBatch;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.DueCause;
 import io.surestate.api.v1.DueService;
@@ -22,7 +27,7 @@ final class DueServices {
     DueServices(ClusterState state, long now) {
         for (Window window :
                 ReservationCalendar.at(state.policy().reservations(), now).windows()) {
-            if (window.reservation().getTenantsCount() == 0) {
+            if (window.reservation().getTenantsCount() == 0 && window.preempts()) {
                 window.reservation()
                         .getNodesList()
                         .forEach(node -> add(node, DueCause.DUE_CAUSE_RESERVATION, window.name(), window.start()));
@@ -30,9 +35,24 @@ final class DueServices {
         }
         for (NodeEntry entry : state.cordonedNodes()) {
             Cordon cordon = entry.node().getStatus().getCordon();
-            if (cordon.getDrain() && !cordon.getPool()) {
+            if (cordon.getDrain() && !cordon.getPool() && cordon.getMaintenance().isEmpty()) {
                 add(entry.node().getName(), DueCause.DUE_CAUSE_DRAIN, cordon.getReason(), cordon.getSinceMillis());
             }
+        }
+        ResourceKinds.MAINTENANCE.in(state).values().stream()
+                .filter(maintenance -> !Maintenances.isFinished(maintenance))
+                .forEach(this::addBatches);
+    }
+
+    /** A pending batch is not due yet. Otherwise every rack would be, for days. */
+    private void addBatches(Maintenance maintenance) {
+        for (AdvanceReservation window : maintenance.getStatus().getReservationsList()) {
+            window.getNodesList()
+                    .forEach(node -> add(node, DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), window.getStartMillis()));
+        }
+        for (MaintenanceBatch batch : maintenance.getStatus().getBatchesList()) {
+            batch.getBaselinesList()
+                    .forEach(node -> add(node.getNode(), DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), batch.getRepairStartedMillis()));
         }
     }
 

@@ -8,6 +8,8 @@ import static io.surestate.scheduler.maintenance.MaintainedRacks.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.summary.DomainSummaries;
 import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.log.v1.Envelope;
 import io.surestate.api.v1.Job;
@@ -56,6 +58,18 @@ class EmptyingTest {
         assertThat(racks.batches()).isEqualTo("CHECKING CHECKING PENDING");
         racks.pass(MINUTE);
         assertThat(racks.batches()).isEqualTo("DONE DONE REPAIRING");
+    }
+
+    @Test
+    void aRackIsDueForServiceFromItsTurnUntilItIsBack() {
+        test.run(on("b0", "on-b", HOUR));
+        test.run(on("c0", "on-c", 2 * HOUR));
+
+        racks.start(maintenance -> maintenance.setMaxUnavailable(2));
+
+        assertThat(DomainSummaries.of(test.state(), test.now(), List.of(), BackfillReservations.NONE).getDomainsList())
+                .extracting(rack -> rack.getDue().getReason() + " " + rack.getDue().getFromMillis())
+                .containsExactly("update " + START, "update " + (START + HOUR), " 0");
     }
 
     @Test

@@ -3,6 +3,10 @@ package io.surestate.server.subsystem.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.log.v1.PutResources;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -117,6 +121,27 @@ class PoolControllerTest extends PoolFixture {
         cluster.succeed("job");
         pass(120);
         assertThat(provider.running).hasSize(1);
+    }
+
+    @Test
+    void anIdleNodeThatAMaintenanceHasReservedStaysOn() {
+        pool(pool -> {});
+        cluster.submit("job", nodes(2));
+        pass(5);
+        cluster.run(Envelope.newBuilder()
+                .setPutResources(PutResources.newBuilder()
+                        .addResources(ResourceKinds.MAINTENANCE.wrap(ResourceKinds.MAINTENANCE.admit(
+                                Maintenance.newBuilder().setName("update").addNodes("n3").build())))));
+        AdvanceMaintenance.Builder step = AdvanceMaintenance.newBuilder()
+                .setName("update")
+                .setSeenRevision(ResourceKinds.MAINTENANCE.in(cluster.view().state()).get("update").getStatus().getRevision());
+        step.getStatusBuilder().addReservationsBuilder().setMaintenance("update").addNodes("n1").addNodes("n3");
+        cluster.run(Envelope.newBuilder().setAdvanceMaintenance(step));
+
+        cluster.succeed("job");
+        pass(IDLE_SECONDS * 2);
+
+        assertThat(provider.running).containsExactly("n1");
     }
 
     @Test
