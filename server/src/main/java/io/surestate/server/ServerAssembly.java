@@ -182,7 +182,7 @@ public final class ServerAssembly implements AutoCloseable {
                         server,
                         new ReplicaAdmission(submissions, memory),
                         core.agents().telemetry().probes(),
-                        List.of(core.scheduling()::blockedPreemptions, power::blockedMoves)),
+                        List.of(core.scheduling()::blockedPreemptions, power::blockedMoves), core.scheduling()::published),
                 new EndpointsSubsystem(server),
                 new MaintenanceSubsystem(server),
                 queue,

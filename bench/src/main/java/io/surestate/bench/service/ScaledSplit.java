@@ -1,5 +1,6 @@
 package io.surestate.bench.service;
 
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DeviceHealth;
@@ -198,6 +199,11 @@ final class ScaledSplit implements Split, ServiceSignals {
     @Override
     public Optional<Job> finished(String uid) {
         return Optional.empty();
+    }
+
+    @Override
+    public BackfillReservations backfill() {
+        return BackfillReservations.NONE;
     }
 
     @Override

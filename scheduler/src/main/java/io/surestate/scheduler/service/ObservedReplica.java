@@ -192,6 +192,12 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
         return new ObservedReplica(replica, job, unsteady, load);
     }
 
+    ObservedReplica withSplit(boolean split) {
+        return split == replica.getSplit()
+                ? this
+                : new ObservedReplica(replica.toBuilder().setSplit(split).build(), job, failure, load);
+    }
+
     boolean hasStayedReady(long millis, long nowMillis) {
         return isReady() && nowMillis - replica.getSinceMillis() >= millis;
     }

@@ -18,8 +18,11 @@ final class ReplicaChoice {
     /** A replica that takes longer to stop is not waited for. */
     private static final long STOP_MILLIS_MAX = 60_000;
 
+    private static final String SPLIT = "it has more domains than it needs";
+
     /** Sorts the least useful replicas first, and the newest first among equals. */
     private static final Comparator<ObservedReplica> STOP_ORDER = Comparator.comparing(ObservedReplica::isReady)
+            .thenComparing(one -> !one.replica().getSplit())
             .thenComparing(ObservedReplica::isAvailable)
             .thenComparing(one -> !one.is(ReplicaState.REPLICA_STATE_PENDING))
             .thenComparing(one -> one.replica().getJobUid(), Comparator.reverseOrder());
@@ -40,8 +43,9 @@ final class ReplicaChoice {
      * @param desired the number of replicas that its spec or its load asks for
      * @param replicas that number, or more while a preemption or a budget waits
      * @param rollout whether the version is new, so that only its available replicas count, or replaces one that has failed
+     * @param split the job's uid of the split replica that is to be replaced
      */
-    record Goal(long version, int desired, int replicas, RolloutProgress.Stage rollout) {}
+    record Goal(long version, int desired, int replicas, RolloutProgress.Stage rollout, Optional<String> split) {}
 
     private record Leaving(ObservedReplica replica, String reason, boolean vacates) {}
 
@@ -58,7 +62,8 @@ final class ReplicaChoice {
         leaving.sort(Comparator.comparing((Leaving next) -> !next.vacates())
                 .thenComparing(next -> next.replica().replica().getVersion() == stable));
         while (current.size() > goal.replicas()) {
-            stop(current.remove(0), "the service was scaled down");
+            ObservedReplica surplus = current.remove(0);
+ stop(surplus, surplus.replica().getSplit() && service.getRollout().getReplaceSplit() ? SPLIT : "the service was scaled down");
         }
         while (!leaving.isEmpty() && ready() > goal.replicas()) {
             stop(leaving.remove(0));
@@ -87,6 +92,8 @@ final class ReplicaChoice {
                         : "replaced by version " + goal.version());
         if (one.failure().isPresent()) {
             stop(one, one.failure().get().message());
+        } else if (!outdated && vacate.isEmpty() && goal.split().equals(Optional.of(one.replica().getJobUid()))) {
+            leaving.add(new Leaving(one, SPLIT, false));
         } else if (!outdated && vacate.isEmpty()) {
             current.add(one);
         } else if (!one.isReady()) {
@@ -151,7 +158,7 @@ final class ReplicaChoice {
     Optional<String> blocked() {
         Optional<String> cause = leaving.stream()
                 .findFirst()
-                .map(next -> (next.vacates() ? next.reason() + ", which" : "the rollout")
+                .map(next -> (next.vacates() ? next.reason() + ", which" : goal.split().isPresent() ? "a split replica" : "the rollout")
                         + " waits for a replacement, since "
                         + (floor(next) == service.getMinReady() ? "minReady" : "maxUnavailable")
                         + " lets no more replicas stop")

@@ -1,5 +1,8 @@
 package io.surestate.scheduler.service;
 
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.Optional;
+import io.surestate.api.v1.RolloutState;
 import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.Replica;
@@ -17,7 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Compares each service with its replicas, and finds its next step. It remembers only how long the load has been low, so a new leader
+ * Compares each service with its replicas, and finds its next step. It remembers only how long the load has been low and all replicas ready, so a new leader
  * continues from the state. Times are cluster time. Not thread-safe.
  */
 public final class ServicePlanner {
@@ -25,11 +28,20 @@ public final class ServicePlanner {
     private static final long MESSAGE_MILLIS = 10_000;
 
     private final Map<String, Memory> memories = new TreeMap<>();
+    private final SplitReplicas splits = new SplitReplicas();
 
     private static final class Memory {
         private final LoadScaler scaler = new LoadScaler();
+        private final SplitReplacement replacement = new SplitReplacement();
         private long nextMessageMillis;
     }
+
+    /**
+     * Holds what asks for a replica to be replaced, beside a new version and a vacated node.
+     *
+     * @param split the job's uid of a split replica
+     */
+    private record Demands(int blockedStops, Optional<String> split) {}
 
     /** Returns one step for each service that is not as it should be. */
     public List<ServiceStep> plan(ClusterState state, ServiceSignals signals, long nowMillis) {
@@ -37,20 +49,36 @@ public final class ServicePlanner {
         memories.keySet().retainAll(services.keySet());
         VacatedNodes vacated = VacatedNodes.of(state);
         Map<String, Integer> blockedStops = signals.blockedStops();
+        splits.advance(nowMillis);
+        boolean marksSplit = state.meta().getFeatureLevel() >= FeatureLevels.SPLIT_REPLICAS;
         List<ServiceStep> steps = new ArrayList<>();
         services.forEach((key, service) -> {
             Memory memory = memories.computeIfAbsent(key, first -> new Memory());
             List<ObservedReplica> replicas = service.getStatus().getReplicasList().stream()
                     .map(replica -> ObservedReplica.of(state, replica, signals, nowMillis))
+                    .map(one -> one.withSplit(marksSplit && splits.split(state, one).isPresent()))
                     .toList();
             ServiceStatus.Builder status = observed(service, replicas, memory.scaler, nowMillis);
-            ServiceStep step = step(service, status, replicas, vacated, blockedStops.getOrDefault(key, 0), nowMillis);
+            Optional<String> split = replacesSplit(service)
+                    ? memory.replacement.choose(
+                            replicas,
+                            status.getDesired(),
+                            one -> splits.hasRoom(state, one.job().orElseThrow().job(), signals.backfill(), nowMillis),
+                            nowMillis)
+                    : Optional.empty();
+            ServiceStep step = step(service, status, replicas, vacated, new Demands(blockedStops.getOrDefault(key, 0), split), nowMillis);
             if (isDue(step, nowMillis >= memory.nextMessageMillis)) {
                 memory.nextMessageMillis = nowMillis + MESSAGE_MILLIS;
                 steps.add(step);
             }
         });
         return steps;
+    }
+
+    /** A rollout replaces every replica anyway. */
+    private static boolean replacesSplit(Service service) {
+        return service.getRollout().getReplaceSplit()
+                && service.getStatus().getRollout() != RolloutState.ROLLOUT_STATE_PROGRESSING;
     }
 
     private static ServiceStatus.Builder observed(
@@ -69,12 +97,12 @@ public final class ServicePlanner {
         return status;
     }
 
-    private static ServiceStep step(
+    private ServiceStep step(
             Service service,
             ServiceStatus.Builder status,
             List<ObservedReplica> observed,
             VacatedNodes vacated,
-            int blockedStops,
+            Demands demands,
             long nowMillis) {
         RolloutProgress rollout = new RolloutProgress(service, status, nowMillis);
         rollout.startTrialIfDue();
@@ -82,15 +110,18 @@ public final class ServicePlanner {
         replicas.stream().filter(one -> one.job().isPresent()).forEach(one -> status.addReplicas(one.replica()));
         rollout.countFailures(replicas);
         ServiceVersion version = rollout.target();
-        int wanted = Math.max(status.getDesired(), service.getMinReady() + blockedStops);
+        int wanted = Math.max(status.getDesired(), service.getMinReady() + demands.blockedStops());
         ReplicaChoice choice = new ReplicaChoice(
                 service,
-                new ReplicaChoice.Goal(version.getNumber(), status.getDesired(), wanted, rollout.stage()),
+                new ReplicaChoice.Goal(version.getNumber(), status.getDesired(), wanted, rollout.stage(), demands.split()),
                 nowMillis);
         choice.choose(replicas, vacated);
         rollout.completeIfDone(choice.staying(), choice.starts());
         boolean backsOff = choice.starts() > 0 && nowMillis < status.getBackoffUntilMillis();
         ServiceWaits.explain(service, choice, backsOff, status);
+        if (status.getMessage().isEmpty()) {
+            choice.staying().stream().flatMap(one -> splits.split(vacated.state(), one).map(placement -> ServiceWaits.split(service, one.replica(), placement)).stream()).findFirst().ifPresent(status::mergeFrom);
+        }
         ReconcileService command = ReconcileService.newBuilder()
                 .setService(Services.key(service))
                 .setSeenRevision(service.getStatus().getRevision())
@@ -101,7 +132,7 @@ public final class ServicePlanner {
                 .setSubmissions(backsOff ? 0 : Math.min(choice.starts(), submissionsMax(version)))
                 .build();
         return new ServiceStep(
-                service, command, version, List.copyOf(vacated.surplus().keySet()));
+                service, command, version, List.copyOf(vacated.surplus().keySet()), demands.split().isPresent());
     }
 
     private static int submissionsMax(ServiceVersion version) {

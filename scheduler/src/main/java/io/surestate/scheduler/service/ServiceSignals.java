@@ -1,5 +1,6 @@
 package io.surestate.scheduler.service;
 
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ProbeResult;
 import java.util.Map;
@@ -15,4 +16,7 @@ public interface ServiceSignals {
 
     /** Returns, for each service, how many of its ready replicas a preemption or a power budget waits to stop. */
     Map<String, Integer> blockedStops();
+
+    /** Returns what the scheduler keeps for queued jobs. */
+    BackfillReservations backfill();
 }

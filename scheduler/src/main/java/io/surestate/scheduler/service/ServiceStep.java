@@ -20,8 +20,9 @@ import java.util.List;
  * @param command the command, still without that job
  * @param version the version of the new replicas
  * @param avoided nodes on which they must not run
+ * @param replacesSplit whether they must have as few domains as possible
  */
-public record ServiceStep(Service service, ReconcileService command, ServiceVersion version, List<String> avoided) {
+public record ServiceStep(Service service, ReconcileService command, ServiceVersion version, List<String> avoided, boolean replacesSplit) {
     /** Returns the job of a replica as a user would submit it, named like the service. */
     public static Job request(Service service, ServiceVersion version, List<String> avoided) {
         JobSpec.Builder spec = version.getTemplate().toBuilder();
@@ -43,7 +44,13 @@ public record ServiceStep(Service service, ReconcileService command, ServiceVers
     }
 
     public Job request() {
-        return request(service, version, avoided);
+        Job.Builder job = request(service, version, avoided).toBuilder();
+        if (replacesSplit) {
+            JobSpec.Builder spec = job.getSpecBuilder();
+            spec.setMaxDomains(1)
+                    .setDomainWaitMillis(Math.max(spec.getDomainWaitMillis(), SplitReplacement.DOMAIN_WAIT_MILLIS));
+        }
+        return job.build();
     }
 
     /** Returns the command that submits the {@link #request}, as admitted. */

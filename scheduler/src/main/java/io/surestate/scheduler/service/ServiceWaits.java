@@ -1,5 +1,7 @@
 package io.surestate.scheduler.service;
 
+import io.surestate.api.v1.JobPlacement;
+import io.surestate.api.Words;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.RolloutState;
@@ -50,6 +52,21 @@ final class ServiceWaits {
                         .map(replica -> new Wait(
                                 ServiceWait.SERVICE_WAIT_METRICS, describe(replica, "has no reading of its load"))))
                 .ifPresent(wait -> status.setWaitsFor(wait.code()).setMessage(Tasks.cut(wait.message())));
+    }
+
+    /** Returns the wait and the message for a split replica. It is no wait unless the service would replace it. */
+    static ServiceStatus split(Service service, Replica replica, JobPlacement placement) {
+        List<String> domains = placement.getDomainsList().stream()
+                .map(domain -> domain.getPath().isEmpty() ? "nodes without a domain" : domain.getShortName())
+                .toList();
+        boolean replaces = service.getRollout().getReplaceSplit();
+        return ServiceStatus.newBuilder()
+                .setWaitsFor(replaces ? ServiceWait.SERVICE_WAIT_SPLIT : ServiceWait.SERVICE_WAIT_UNSPECIFIED)
+                .setMessage(Tasks.cut("replica " + replica.getName() + " is split over "
+                        + (domains.size() == 2 ? String.join(" and ", domains) : domains.size() + " domains")
+                        + " where " + Words.counted(placement.getFewestDomains(), "domain") + " could hold it; "
+                        + (replaces ? "it is replaced when there is room" : "rollout.replaceSplit would replace it")))
+                .build();
     }
 
     private static Optional<Replica> first(List<ObservedReplica> replicas, Predicate<ObservedReplica> which) {

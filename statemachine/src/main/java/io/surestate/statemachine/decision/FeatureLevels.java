@@ -330,6 +330,9 @@ public final class FeatureLevels {
     /** Rolling maintenance exists, with its cordons, reservations and repairs. */
     public static final int MAINTENANCE = 13;
 
+    /** A service can replace its split replicas. */
+    public static final int SPLIT_REPLICAS = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

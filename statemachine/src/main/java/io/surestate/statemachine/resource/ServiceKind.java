@@ -68,6 +68,11 @@ public final class ServiceKind extends ResourceKind<Service> {
     }
 
     @Override
+    public int levelOf(Service service) {
+        return service.getRollout().getReplaceSplit() ? FeatureLevels.SPLIT_REPLICAS : level();
+    }
+
+    @Override
     public Optional<Service> visible(ClusterState state, Service service, String tenant) {
         return Optional.of(service).filter(any -> tenant.isEmpty() || tenant.equals(service.getTenant()));
     }

@@ -226,7 +226,7 @@ public final class SchedulingLoop implements Controller {
     }
 
     /** Returns the queue as of its last pass, if this server leads. Any thread may call this. */
-    Optional<PublishedQueue> published() {
+    public Optional<PublishedQueue> published() {
         return worker.map(QueueWorker::published);
     }
 

@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.service;
 
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ProbeResult;
@@ -47,6 +49,7 @@ public final class ServiceController implements Controller {
     public record Sources(
             ProbeResults probes,
             List<Supplier<Map<String, Integer>>> blockedStops,
+            Supplier<Optional<PublishedQueue>> queue,
             BiFunction<StateView, Job, Job> admission) {}
 
     /** Plans are made on the worker, since they may read history. */
@@ -131,6 +134,11 @@ public final class ServiceController implements Controller {
         @Override
         public Optional<Job> finished(String uid) {
             return view.history().job(uid);
+        }
+
+        @Override
+        public BackfillReservations backfill() {
+            return sources.queue().get().map(PublishedQueue::reservations).orElse(BackfillReservations.NONE);
         }
 
         @Override

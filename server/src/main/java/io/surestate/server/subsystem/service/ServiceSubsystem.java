@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.service;
 
+import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
@@ -30,12 +31,13 @@ public final class ServiceSubsystem implements Subsystem {
             ServerContext server,
             ReplicaAdmission admission,
             ProbeResults probes,
-            List<Supplier<Map<String, Integer>>> blockedStops) {
+            List<Supplier<Map<String, Integer>>> blockedStops,
+ Supplier<Optional<PublishedQueue>> queue) {
         this.server = server;
         this.admission = admission;
         this.controller = new ServiceController(
                 server.controllers(),
-                new ServiceController.Sources(probes, blockedStops, admission::admit),
+                new ServiceController.Sources(probes, blockedStops, queue, admission::admit),
                 server.threads().timers("surestate-services", 1));
     }
 
