@@ -2,7 +2,7 @@
 # What must work on the node under the shipped unit. Each check runs in a shell of its own, in an empty directory that the node can write, and ends at the
 # first command that fails. $job is a name for its job.
 
-checks=(batch_rdma image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied)
+checks=(batch_rdma image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied maintenance)
 
 # Runs a job to its end.
 run_job() { client timeout 600 ssctl job run --name "$job" --follow "$@"; }
@@ -87,3 +87,22 @@ check_node_test_rdma_denied() {
   ((code == 1))
   grep -F drivers.rdma test.out
 }
+
+# The node reboots once, and only after its job has ended. The job that waits meanwhile runs in the new boot.
+check_maintenance() {
+  local boot_id=/proc/sys/kernel/random/boot_id
+  client ssctl job run --name "$job" --time 1h -- sh -c 'echo started; until [ -e "$1/proceed" ]; do sleep 1; done; cat "$2" >"$1/before"' - "$PWD" $boot_id
+  trap 'touch proceed' EXIT
+  await 300 job_has_printed started
+  client ssctl maintenance start "$job" lab --stable-after 5s
+  await 60 maintenance_waits_for_job
+  client ssctl job run --name "$job-next" --time 2h -- sh -c 'cat "$2" >"$1/after"' - "$PWD" $boot_id
+  touch proceed
+  client timeout 1500 ssctl maintenance status "$job" --wait
+  client timeout 600 ssctl job wait "$job"
+  client timeout 600 ssctl job wait "$job-next"
+  [[ -s before && $(<before) != "$(<after)" && $(<after) == "$(on_node cat $boot_id)" ]]
+  [[ $(on_node grep -cxF "$job" /var/log/lab-repairs) == 1 ]]
+}
+
+maintenance_waits_for_job() { client ssctl maintenance status "$job" | grep -F "waits for job default/$job"; }

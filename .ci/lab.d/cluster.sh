@@ -53,7 +53,11 @@ clusterId: lab
 servers: ["$host_address:7300"]
 dataDir: /var/lib/surestate-agent
 drivers: {controlGroups: "${cgroups:-REQUIRED}", user: nobody, users: [daemon], images: [$shared, $nfs], mounts: [$shared, $nfs]${1:+, $1}}
-hooks: {prolog: {program: /usr/local/sbin/lab-prolog}, attach: {program: $volume_hook}, detach: {program: $volume_hook}}
+hooks:
+  prolog: {program: /usr/local/sbin/lab-prolog}
+  repair: {program: /usr/local/sbin/lab-repair, reboots: true}
+  attach: {program: $volume_hook}
+  detach: {program: $volume_hook}
 YAML
   # The optimizing compiler and the bytecode verifier slow down the start under emulation.
   echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"

@@ -59,22 +59,23 @@ boot_machine() {
   local release
   release=$(ls "$cache/kernel/lib/modules")
   make_initramfs "$release"
-  truncate --size 4G "$state/disk"
+  truncate --size 4G "$state/disk" "$state/layer"
   mkfs.ext4 -q "$state/disk"
+  mkfs.ext4 -q "$state/layer"
   touch "$state/network"
   unshare --net="$state/network" sh -c "ip link set lo up && ip address add $host_address/32 dev lo"
   export_directory host / always
   export_directory shared "$shared" auto
   # One thread emulates both processors: Java changes its own code while it runs, which parallel ones do not see in time.
-  start_process qemu qemu-system-x86_64 -nodefaults -display none -serial stdio -no-reboot -accel tcg,thread=single -cpu max -smp 2 -m 5g \
+  start_process qemu qemu-system-x86_64 -nodefaults -display none -serial stdio -accel tcg,thread=single -cpu max -smp 2 -m 5g \
     -object memory-backend-memfd,id=cpu-memory,size=4g,share=on -numa node,memdev=cpu-memory,cpus=0-1 \
     -object memory-backend-memfd,id=gpu-memory,size=1g,share=on -numa node,memdev=gpu-memory \
     -chardev socket,id=host,path="$state/host.socket" -device vhost-user-fs-pci,chardev=host,tag=host \
     -chardev socket,id=shared,path="$state/shared.socket" -device vhost-user-fs-pci,chardev=shared,tag=shared \
-    -drive file="$state/disk",format=raw,if=virtio,cache=unsafe \
+    -drive file="$state/disk",format=raw,if=virtio,cache=unsafe -drive file="$state/layer",format=raw,if=virtio,cache=unsafe \
     -netdev user,id=management,hostfwd=tcp:127.0.0.1:$command_port-:$command_port -device virtio-net-pci,netdev=management,romfile= \
     -kernel "$cache/kernel/boot/vmlinuz-$release" -initrd "$state/initramfs.cpio" \
-    -append "console=ttyS0 quiet panic=-1 mitigations=off systemd.unit=lab.target systemd.default_timeout_start_sec=600"
+    -append "console=ttyS0 quiet mitigations=off systemd.unit=lab.target systemd.default_timeout_start_sec=600"
   await 600 has_booted || die "the node did not boot: $(tail -n 20 "$state/qemu.log")"
   say "the node runs Linux $release; shared directory: $shared"
 }

@@ -190,6 +190,12 @@ groups:
         annotations:
           summary: More than a tenth of the nodes take no tasks
           runbook_url: docs/operate/runbook.md#surestatemanynodesunavailable
+      - alert: SurestateMaintenanceFailed
+        expr: max by (maintenance) (surestate_cluster_maintenance_batches{phase="failed"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Maintenance {{ $labels.maintenance }} has stopped
+          runbook_url: docs/operate/runbook.md#surestatemaintenancefailed
       - alert: SurestateNodeConditions
         expr: max by (condition) (surestate_cluster_node_conditions) > 0
         for: 15m

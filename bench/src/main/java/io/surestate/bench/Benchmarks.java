@@ -1,6 +1,5 @@
 package io.surestate.bench;
 
-import io.surestate.bench.supernode.MaintenanceBench;
 import io.surestate.bench.commit.ColdStart;
 import io.surestate.bench.compare.Compare;
 import io.surestate.bench.harness.BenchmarkFailed;
@@ -28,6 +27,7 @@ import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
 import io.surestate.bench.service.ServiceReplay;
 import io.surestate.bench.state.PlanApplyBench;
+import io.surestate.bench.supernode.MaintenanceBench;
 import io.surestate.bench.supernode.PartitionWaits;
 import io.surestate.bench.supernode.SupernodeBench;
 import io.surestate.client.SurestateException;

@@ -1,10 +1,5 @@
 package io.surestate.cli;
 
-import io.surestate.cli.maintenance.MaintenanceCancel;
-import io.surestate.cli.maintenance.MaintenancePause;
-import io.surestate.cli.maintenance.MaintenanceResume;
-import io.surestate.cli.maintenance.MaintenanceShow;
-import io.surestate.cli.maintenance.MaintenanceStart;
 import io.surestate.cli.access.Audit;
 import io.surestate.cli.access.TokenCreate;
 import io.surestate.cli.access.TokenList;
@@ -54,6 +49,11 @@ import io.surestate.cli.ledger.HoldRenew;
 import io.surestate.cli.ledger.LedgerHistory;
 import io.surestate.cli.ledger.PlanCommit;
 import io.surestate.cli.ledger.PlanHold;
+import io.surestate.cli.maintenance.MaintenanceCancel;
+import io.surestate.cli.maintenance.MaintenancePause;
+import io.surestate.cli.maintenance.MaintenanceResume;
+import io.surestate.cli.maintenance.MaintenanceShow;
+import io.surestate.cli.maintenance.MaintenanceStart;
 import io.surestate.cli.node.NodeCordon;
 import io.surestate.cli.node.NodeDrain;
 import io.surestate.cli.node.NodeFence;
@@ -155,7 +155,8 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put("node", () -> new CommandGroup("List, test, cordon, drain and fence nodes.", nodeCommands()));
         commands.put(
                 "maintenance",
-                () -> new CommandGroup("Update nodes or racks a few at a time, as their jobs end.", maintenanceCommands()));
+                () -> new CommandGroup(
+                        "Update nodes or racks a few at a time, as their jobs end.", maintenanceCommands()));
         commands.put("region", () -> new CommandGroup("List and fence peer regions.", regionCommands()));
         commands.put("topology", () -> new CommandGroup("Show or import the hardware topology.", topologyCommands()));
         commands.put("alloc", () -> new CommandGroup("List and release allocations.", allocCommands()));

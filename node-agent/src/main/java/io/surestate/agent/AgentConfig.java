@@ -280,7 +280,8 @@ public record AgentConfig(
 
         static Drivers ordinary() {
             return new Drivers(
-                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+                    null);
         }
     }
 

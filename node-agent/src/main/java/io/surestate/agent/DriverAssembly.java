@@ -133,7 +133,7 @@ final class DriverAssembly {
                 set(drivers.processesMax()),
                 RdmaAccess.of(set(drivers.rdma())),
                 new GpuMemoryNodes(AgentContext.PROC, sysfs),
- set(drivers.isolateGpuMemory()),
+                set(drivers.isolateGpuMemory()),
                 ImexDevices.OF_THIS_NODE);
     }
 

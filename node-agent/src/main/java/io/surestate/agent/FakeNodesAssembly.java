@@ -2,16 +2,15 @@ package io.surestate.agent;
 
 import static io.surestate.agent.AgentConfig.set;
 
-import java.nio.file.Path;
-import io.surestate.agent.core.ProgressService;
-import io.surestate.agent.fake.SimulatedRepairs;
 import com.google.protobuf.ByteString;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.BootClock;
 import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.agent.core.ProgressService;
 import io.surestate.agent.fake.FakeTelemetry;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.SimulatedPower;
+import io.surestate.agent.fake.SimulatedRepairs;
 import io.surestate.agent.fake.SimulatedWatchdog;
 import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.net.GrpcAgentLink;
@@ -27,6 +26,7 @@ import io.surestate.manifest.hardware.FakeNodes;
 import io.surestate.manifest.hardware.SupernodeModel;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -26,7 +26,7 @@ class ChartTest {
                 .extracting(type -> HasMetadata.getSingular(type).replace("surestate", ""))
                 // Only servers write the records of jobs that peers have sent and the deliveries of webhooks, and the
                 // kinds of the metadata and services have no custom resource. Neither has a maintenance, since
- // reconciling it would undo a pause.
+                // reconciling it would undo a pause.
                 .containsExactlyInAnyOrderElementsOf(ConfigResources.kinds().stream()
                         .filter(kind -> !List.of(
                                         "jobimport",
@@ -35,7 +35,8 @@ class ChartTest {
                                         "consumable",
                                         "rules",
                                         "historylimits",
-                                        "queuesettings", "maintenance",
+                                        "queuesettings",
+                                        "maintenance",
                                         "service")
                                 .contains(kind))
                         .toList());

@@ -44,6 +44,7 @@ class ArchitectureTest {
                     "..scheduler.summary",
                     "..scheduler.power",
                     "..scheduler.service",
+                    "..scheduler.maintenance",
                     "..scheduler.jobclass",
                     "..scheduler.autoscale")
             .should()
@@ -57,6 +58,7 @@ class ArchitectureTest {
                     "..scheduler.summary",
                     "..scheduler.power",
                     "..scheduler.service",
+                    "..scheduler.maintenance",
                     "..scheduler.jobclass",
                     "..scheduler.autoscale");
 }

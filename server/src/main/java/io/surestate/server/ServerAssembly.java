@@ -1,6 +1,5 @@
 package io.surestate.server;
 
-import io.surestate.server.subsystem.maintenance.MaintenanceSubsystem;
 import com.google.common.collect.Streams;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.ConfigResource;
@@ -42,6 +41,7 @@ import io.surestate.server.subsystem.endpoints.EndpointsSubsystem;
 import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
+import io.surestate.server.subsystem.maintenance.MaintenanceSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.monitoring.TlsMetrics;
 import io.surestate.server.subsystem.node.NodeSubsystem;
@@ -182,7 +182,8 @@ public final class ServerAssembly implements AutoCloseable {
                         server,
                         new ReplicaAdmission(submissions, memory),
                         core.agents().telemetry().probes(),
-                        List.of(core.scheduling()::blockedPreemptions, power::blockedMoves), core.scheduling()::published),
+                        List.of(core.scheduling()::blockedPreemptions, power::blockedMoves),
+                        core.scheduling()::published),
                 new EndpointsSubsystem(server),
                 new MaintenanceSubsystem(server),
                 queue,

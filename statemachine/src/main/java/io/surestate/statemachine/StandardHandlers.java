@@ -1,6 +1,5 @@
 package io.surestate.statemachine;
 
-import io.surestate.statemachine.node.AdvanceMaintenanceHandler;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -35,6 +34,7 @@ import io.surestate.statemachine.ledger.LeaseOwners;
 import io.surestate.statemachine.ledger.ReleaseAllocationsHandler;
 import io.surestate.statemachine.ledger.ReleaseHoldHandler;
 import io.surestate.statemachine.ledger.RenewHoldHandler;
+import io.surestate.statemachine.node.AdvanceMaintenanceHandler;
 import io.surestate.statemachine.node.AttestNodeHandler;
 import io.surestate.statemachine.node.ClearNodeHandler;
 import io.surestate.statemachine.node.CordonHandler;

@@ -1,6 +1,5 @@
 package io.surestate.bench.service;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DeviceHealth;
@@ -18,6 +17,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.service.ServicePlanner;
 import io.surestate.scheduler.service.ServiceSignals;
 import io.surestate.scheduler.service.ServiceStep;

@@ -1,22 +1,22 @@
 package io.surestate.bench.supernode;
 
+import io.surestate.api.Ranges;
+import io.surestate.api.limits.MaintenanceLimits;
+import io.surestate.bench.harness.IntegerArgument;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import io.surestate.bench.harness.IntegerArgument;
-import java.util.List;
-import java.util.Locale;
-import io.surestate.api.limits.MaintenanceLimits;
-import java.util.Optional;
-import java.io.PrintWriter;
-import io.surestate.api.Ranges;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /** Compares rolling maintenance with plain drains on the same jobs. Each row has the means over the seeds. */
 @Command(
@@ -78,8 +78,9 @@ public final class MaintenanceBench implements Runnable {
     public void run() {
         RackUpdate.Terms terms = terms();
         PrintWriter out = spec.commandLine().getOut();
-        out.println("| Time limits | Update | Nodes updated | Jobs interrupted | Hours | Idle GPU hours of the racks in turn"
-                + " | Of the whole cluster |\n|---|---|---|---|---|---|---|");
+        out.println(
+                "| Time limits | Update | Nodes updated | Jobs interrupted | Hours | Idle GPU hours of the racks in turn"
+                        + " | Of the whole cluster |\n|---|---|---|---|---|---|---|");
         for (TimeLimits limit : limits) {
             out.println(row(limit, "none", () -> Optional.empty()));
             out.println(row(limit, "plain drain", () -> Optional.of(new PlainDrain(terms))));
@@ -90,7 +91,8 @@ public final class MaintenanceBench implements Runnable {
     private RackUpdate.Terms terms() {
         try {
             Ranges.problem("--max-unavailable", maxUnavailable, 1, MaintenanceLimits.UNAVAILABLE_MAX)
-                    .or(() -> Ranges.problem("--repair", repairMinutes, 1, Duration.ofDays(1).toMinutes()))
+                    .or(() -> Ranges.problem(
+                            "--repair", repairMinutes, 1, Duration.ofDays(1).toMinutes()))
                     .ifPresent(problem -> {
                         throw new IllegalArgumentException(problem);
                     });

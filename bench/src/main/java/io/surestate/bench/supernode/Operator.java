@@ -1,8 +1,8 @@
 package io.surestate.bench.supernode;
 
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.sim.driver.ReplayHooks;
-import io.surestate.scheduler.virtual.VirtualCluster;
 
 /** Acts on the cluster of a {@link VirtualRun} beside its scheduler. */
 interface Operator extends ReplayHooks {

@@ -1,16 +1,16 @@
 package io.surestate.bench.supernode;
 
 import io.surestate.log.v1.ChangeCordons;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.UncordonNode;
 import io.surestate.manifest.hardware.FakeNodes;
-import java.util.stream.IntStream;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
-import io.surestate.log.v1.UncordonNode;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Does what a script around Slurm's drain does: it closes the next rack, waits until its jobs have ended, repairs it and opens it. */
 final class PlainDrain extends RackUpdate {
@@ -31,7 +31,9 @@ final class PlainDrain extends RackUpdate {
         }
         ClusterState state = run.cluster().state();
         for (int rack : List.copyOf(emptying)) {
-            if (nodes(rack).allMatch(node -> state.node(node).orElseThrow().allocations().isEmpty())) {
+            if (nodes(rack)
+                    .allMatch(
+                            node -> state.node(node).orElseThrow().allocations().isEmpty())) {
                 repair(run, rack);
             }
         }
@@ -49,7 +51,9 @@ final class PlainDrain extends RackUpdate {
     }
 
     private void change(Run run, int rack, ChangeCordons.Builder change) {
-        run.cluster().apply(Envelope.newBuilder().setChangeCordons(change.addAllNodes(nodes(rack).toList())));
+        run.cluster()
+                .apply(Envelope.newBuilder()
+                        .setChangeCordons(change.addAllNodes(nodes(rack).toList())));
     }
 
     private Stream<String> nodes(int rack) {

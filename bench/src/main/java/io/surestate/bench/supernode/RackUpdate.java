@@ -1,12 +1,12 @@
 package io.surestate.bench.supernode;
 
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Map;
 import java.util.Optional;
-import io.surestate.sim.driver.ReplayDriver;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import io.surestate.scheduler.virtual.VirtualCluster;
+import java.util.stream.Stream;
 
 /** Updates every rack of a run once, and measures what that costs. A subclass says how racks are emptied. It is used once. */
 abstract class RackUpdate implements Operator {
@@ -60,11 +60,13 @@ abstract class RackUpdate implements Operator {
 
     @Override
     public final void elapsing(long millis) {
-        started.map(run -> run.cluster().state()).ifPresent(state -> idleMillis += millis
-                * unavailable(state)
-                        .map(name -> state.node(name).orElseThrow().usage())
-                        .mapToDouble(usage -> (usage.capacityDeviceMilli() - usage.takenDeviceMilli()) / 1_000.0)
-                        .sum());
+        started.map(run -> run.cluster().state())
+                .ifPresent(state -> idleMillis += millis
+                        * unavailable(state)
+                                .map(name -> state.node(name).orElseThrow().usage())
+                                .mapToDouble(
+                                        usage -> (usage.capacityDeviceMilli() - usage.takenDeviceMilli()) / 1_000.0)
+                                .sum());
     }
 
     /** Counts the repair of a node, which must be empty. */

@@ -1,20 +1,20 @@
 package io.surestate.bench.supernode;
 
-import io.surestate.log.v1.AdvanceMaintenance;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.log.v1.Envelope;
-import io.surestate.api.v1.HealthReport;
-import java.util.List;
-import io.surestate.api.v1.Maintenance;
 import io.surestate.api.limits.MaintenanceLimits;
-import io.surestate.scheduler.maintenance.MaintenancePlanner;
 import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.NodeHealth;
-import java.util.Objects;
+import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.statemachine.resource.ResourceKinds;
-import java.util.stream.Stream;
+import io.surestate.scheduler.maintenance.MaintenancePlanner;
 import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Runs the servers' rolling maintenance with its defaults, and stands in for the repair hooks of the agents. */
 final class RollingUpdate extends RackUpdate {
@@ -57,8 +57,13 @@ final class RollingUpdate extends RackUpdate {
 
     /** Reports that the node has a repair hook, and that its repair has passed if it had one. */
     private static void report(Run run, String node) {
-        NodeHealth health =
-                run.cluster().state().node(node).orElseThrow().node().getStatus().getHealth();
+        NodeHealth health = run.cluster()
+                .state()
+                .node(node)
+                .orElseThrow()
+                .node()
+                .getStatus()
+                .getHealth();
         run.cluster()
                 .reportHealth(
                         node,

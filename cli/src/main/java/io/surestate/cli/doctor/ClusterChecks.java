@@ -121,7 +121,9 @@ final class ClusterChecks {
         check.accept(
                 Finding.warning(
                         "nodes", "cordoned", "ssctl node get NODE says why; ssctl node uncordon returns a node"),
-                status -> status.hasCordon() && !status.getCordon().getAutomatic());
+                status -> status.hasCordon()
+                        && !status.getCordon().getAutomatic()
+                        && status.getCordon().getMaintenance().isEmpty());
         check.accept(
                 Finding.warning(
                         "nodes",

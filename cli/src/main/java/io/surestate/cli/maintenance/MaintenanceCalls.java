@@ -1,17 +1,17 @@
 package io.surestate.cli.maintenance;
 
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.ApplyResourcesRequest;
-import io.surestate.command.CliException;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
-import java.util.function.Consumer;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetResourceRequest;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.cli.resource.MaintenanceTable;
-import io.surestate.api.maintenance.Maintenances;
-import io.surestate.command.connect.Session;
 import io.surestate.client.SurestateException;
+import io.surestate.command.CliException;
+import io.surestate.command.connect.Session;
+import java.util.function.Consumer;
 
 /** Reads and changes one maintenance. */
 record MaintenanceCalls(Session session, String name) {
@@ -20,8 +20,10 @@ record MaintenanceCalls(Session session, String name) {
     private static final int ATTEMPTS = 10;
 
     Maintenance get() {
-        GetResourceRequest request =
-                GetResourceRequest.newBuilder().setKind("maintenance").setName(name).build();
+        GetResourceRequest request = GetResourceRequest.newBuilder()
+                .setKind("maintenance")
+                .setName(name)
+                .build();
         return session.call(ConfigurationGrpc.getGetResourceMethod(), request)
                 .getResource()
                 .getMaintenance();

@@ -1,16 +1,17 @@
 package io.surestate.cli.maintenance;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
-import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Session;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** Cancels a maintenance ({@code ssctl maintenance cancel}). */
 @Command(
-        description = "End a maintenance once the repairs that have begun are over. Nodes that came back unhealthy stay cordoned.",
+        description =
+                "End a maintenance once the repairs that have begun are over. Nodes that came back unhealthy stay cordoned.",
         footer = {"", "Example:", "  ssctl maintenance cancel driver-590"})
 public final class MaintenanceCancel extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = MaintenanceCalls.NAME)

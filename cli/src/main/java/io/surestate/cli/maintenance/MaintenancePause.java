@@ -1,12 +1,12 @@
 package io.surestate.cli.maintenance;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
-import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Session;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** Pauses a maintenance ({@code ssctl maintenance pause}). */
 @Command(

@@ -1,18 +1,18 @@
 package io.surestate.cli.maintenance;
 
+import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.MaintenancePhase;
+import io.surestate.command.CliContext;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.util.ArrayList;
-import io.surestate.command.CliContext;
-import io.surestate.command.connect.ClusterCommand;
-import io.surestate.command.connect.Connection;
-import io.surestate.command.ExitCode;
-import java.util.List;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.api.v1.MaintenancePhase;
-import io.surestate.command.connect.Session;
 
 /** Continues or adjusts a maintenance ({@code ssctl maintenance resume}). */
 @Command(

@@ -1,25 +1,25 @@
 package io.surestate.cli.maintenance;
 
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.ListResourcesRequest;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.cli.resource.MaintenanceTable;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.OutputOption;
+import io.surestate.command.output.Resource;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.surestate.command.output.Ages;
-import io.surestate.command.CliContext;
-import io.surestate.command.CliException;
-import io.surestate.command.connect.ClusterCommand;
-import io.surestate.api.v1.ConfigResource;
-import io.surestate.api.v1.ConfigurationGrpc;
-import io.surestate.command.connect.Connection;
-import io.surestate.command.ExitCode;
-import java.util.List;
-import io.surestate.api.v1.ListResourcesRequest;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.cli.resource.MaintenanceTable;
-import java.util.Optional;
-import io.surestate.command.output.OutputOption;
-import io.surestate.command.output.Resource;
-import io.surestate.command.connect.Session;
 
 /** Shows the progress of maintenances ({@code ssctl maintenance status}). */
 @Command(
@@ -42,8 +42,8 @@ public final class MaintenanceShow extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         if (wait) {
-            String awaited = name.orElseThrow(
-                    () -> CliException.usage("NAME: missing (expected: the maintenance to wait for)"));
+            String awaited =
+                    name.orElseThrow(() -> CliException.usage("NAME: missing (expected: the maintenance to wait for)"));
             new MaintenanceWait(context, new MaintenanceCalls(session, awaited)).run();
             return ExitCode.DONE;
         }

@@ -1,29 +1,29 @@
 package io.surestate.cli.maintenance;
 
+import io.surestate.api.Words;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.Node;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.ExitCode;
+import io.surestate.command.cluster.ClusterLevel;
+import io.surestate.command.cluster.DomainOption;
+import io.surestate.command.connect.ClusterCommand;
+import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.Session;
+import io.surestate.command.input.RequestIdOption;
+import io.surestate.command.input.Values;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.util.ArrayList;
-import io.surestate.command.CliContext;
-import io.surestate.command.CliException;
-import io.surestate.command.connect.ClusterCommand;
-import io.surestate.command.cluster.ClusterLevel;
-import io.surestate.command.connect.Connection;
-import io.surestate.api.v1.Domain;
-import io.surestate.api.node.DomainNames;
-import io.surestate.command.cluster.DomainOption;
-import io.surestate.command.ExitCode;
-import io.surestate.statemachine.decision.FeatureLevels;
-import java.util.List;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.api.maintenance.Maintenances;
-import io.surestate.api.v1.Node;
-import io.surestate.command.input.RequestIdOption;
-import io.surestate.command.connect.Session;
-import java.util.stream.Stream;
-import io.surestate.command.input.Values;
-import io.surestate.api.Words;
 
 /** Starts a rolling maintenance ({@code ssctl maintenance start}). */
 @Command(
@@ -45,7 +45,8 @@ public final class MaintenanceStart extends ClusterCommand {
             index = "1..*",
             paramLabel = "NODE",
             arity = "0..*",
-            description = "Node names, or lists such as gpu[01-16]. Default: all nodes that are in a domain of --level.")
+            description =
+                    "Node names, or lists such as gpu[01-16]. Default: all nodes that are in a domain of --level.")
     private List<String> nodes = new ArrayList<>();
 
     @Mixin
@@ -54,14 +55,18 @@ public final class MaintenanceStart extends ClusterCommand {
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "The nodes of each domain of this level, such as nvlink or rack, form one batch. Default: the innermost"
-                    + " level if domains are named, and otherwise each node is a batch.")
+            description =
+                    "The nodes of each domain of this level, such as nvlink or rack, form one batch. Default: the innermost"
+                            + " level if domains are named, and otherwise each node is a batch.")
     private String level = "";
 
     @Mixin
     private final PaceOptions pace = new PaceOptions();
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Shown on the cordons, and passed to the repair hook.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Shown on the cordons, and passed to the repair hook.")
     private String reason = "";
 
     @Option(names = "--wait", description = MaintenanceWait.OPTION)
@@ -87,7 +92,8 @@ public final class MaintenanceStart extends ClusterCommand {
                 .filter(DomainNames::takesCordon)
                 .toList();
         if (domains.isGiven() && members.isEmpty()) {
-            throw CliException.refused("ILLEGAL_STATE: the domain has only planned nodes (expected: one that has registered)");
+            throw CliException.refused(
+                    "ILLEGAL_STATE: the domain has only planned nodes (expected: one that has registered)");
         }
         members.forEach(member -> maintenance.addNodes(member.getName()));
         maintenance.setLevel(level.isBlank() ? innermostLevel(members) : level.strip());

@@ -1,23 +1,23 @@
 package io.surestate.cli.maintenance;
 
-import io.surestate.command.output.Ages;
+import io.surestate.api.Words;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.BatchPhase;
-import io.surestate.command.CliContext;
-import io.surestate.command.CliException;
-import java.util.Comparator;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.MaintenancePhase;
 import io.surestate.api.v1.MaintenanceStatus;
 import io.surestate.cli.resource.MaintenanceTable;
-import io.surestate.api.maintenance.Maintenances;
-import java.util.Map;
 import io.surestate.cli.watch.WatchLoop;
-import io.surestate.api.Words;
+import io.surestate.command.CliContext;
+import io.surestate.command.CliException;
+import io.surestate.command.output.Ages;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Prints each change of a maintenance's batches until it has finished or failed. It is used once. */
 final class MaintenanceWait {
@@ -62,7 +62,8 @@ final class MaintenanceWait {
             String line = line(batch);
             String before = shown.put(index, line);
             boolean isNews = before == null
-                    ? batch.getPhase() != BatchPhase.BATCH_PHASE_PENDING || !batch.getMessage().isEmpty()
+                    ? batch.getPhase() != BatchPhase.BATCH_PHASE_PENDING
+                            || !batch.getMessage().isEmpty()
                     : !before.equals(line);
             if (isNews) {
                 context.out().println(line);

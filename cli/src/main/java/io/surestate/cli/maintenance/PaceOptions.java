@@ -1,16 +1,16 @@
 package io.surestate.cli.maintenance;
 
-import picocli.CommandLine.Option;
+import com.google.common.math.LongMath;
+import io.surestate.api.Names;
+import io.surestate.api.Ranges;
+import io.surestate.api.limits.MaintenanceLimits;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.cli.queue.StartTime;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Durations;
-import com.google.common.math.LongMath;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.api.limits.MaintenanceLimits;
-import io.surestate.api.Names;
-import java.util.Optional;
-import io.surestate.api.Ranges;
-import io.surestate.cli.queue.StartTime;
 import java.time.ZoneOffset;
+import java.util.Optional;
+import picocli.CommandLine.Option;
 
 /** These options say how fast a maintenance proceeds. They can be given again when it is resumed. */
 final class PaceOptions {
@@ -23,14 +23,16 @@ final class PaceOptions {
     @Option(
             names = "--deadline",
             paramLabel = "TIME",
-            description = "Requeue running jobs if that is necessary to finish by then. A duration such as 3d, a time such as"
-                    + " 2031-01-31T22:00 in UTC, or none. Default: none.")
+            description =
+                    "Requeue running jobs if that is necessary to finish by then. A duration such as 3d, a time such as"
+                            + " 2031-01-31T22:00 in UTC, or none. Default: none.")
     private Optional<String> deadline = Optional.empty();
 
     @Option(
             names = "--move-jobs",
             negatable = true,
-            description = "Move the jobs that have a checkpoint signal or save their state, instead of waiting for them.")
+            description =
+                    "Move the jobs that have a checkpoint signal or save their state, instead of waiting for them.")
     private Optional<Boolean> moveJobs = Optional.empty();
 
     @Option(

@@ -195,7 +195,10 @@ public final class NodeGet extends ClusterCommand {
     private static void health(Table table, NodeHealth health, Ages ages) {
         health.getFailuresList().forEach(failure -> table.row("Unhealthy:", HookFailures.describe(failure)));
         if (!health.getMaintenance().isEmpty()) {
-            table.row("Repairs:", "for maintenance " + health.getMaintenance() + ", began " + ages.since(health.getRepairStartedMillis()) + " ago; in progress");
+            table.row(
+                    "Repairs:",
+                    "for maintenance " + health.getMaintenance() + ", began "
+                            + ages.since(health.getRepairStartedMillis()) + " ago; in progress");
             return;
         }
         if (health.getRepairs() == 0 && health.getRepairId() == 0) {

@@ -98,6 +98,9 @@ final class NodeNames {
 
     static String result(NodeStatus status, boolean drain) {
         Cordon kept = status.getCordon();
+        if (!kept.getMaintenance().isEmpty()) {
+            return "stays cordoned until maintenance " + kept.getMaintenance() + " returns it";
+        }
         if (!kept.getAutomatic()) {
             return "is no longer " + (drain ? "drained" : "cordoned");
         }

@@ -25,8 +25,9 @@ public final class StartTime {
         try {
             TemporalAccessor parsed = DateTimeFormatter.ISO_DATE_TIME.parseBest(
                     iso.contains("T") ? iso : iso + "T00:00", OffsetDateTime::from, LocalDateTime::from);
-            OffsetDateTime start =
-                    parsed instanceof OffsetDateTime exact ? exact : resolved(option, text, LocalDateTime.from(parsed), zone);
+            OffsetDateTime start = parsed instanceof OffsetDateTime exact
+                    ? exact
+                    : resolved(option, text, LocalDateTime.from(parsed), zone);
             long millis = start.toInstant().toEpochMilli();
             if (millis > 0) {
                 return millis;

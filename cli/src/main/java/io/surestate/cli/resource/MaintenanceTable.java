@@ -1,18 +1,18 @@
 package io.surestate.cli.resource;
 
-import io.surestate.command.output.Ages;
-import io.surestate.api.v1.BatchPhase;
-import java.util.EnumMap;
 import io.surestate.api.HostRanges;
-import java.util.List;
-import java.util.stream.LongStream;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.v1.BatchPhase;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.MaintenanceStatus;
-import io.surestate.api.maintenance.Maintenances;
+import io.surestate.command.output.Ages;
+import io.surestate.command.output.Table;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.surestate.command.output.Table;
+import java.util.stream.LongStream;
 
 /** Formats rolling maintenances. Immutable. */
 public record MaintenanceTable(Ages ages) {
@@ -42,7 +42,8 @@ public record MaintenanceTable(Ages ages) {
         int omitted = 0;
         for (int index = 0; index < batches.size(); index++) {
             MaintenanceBatch batch = batches.get(index);
-            boolean quiet = !Maintenances.isUnavailable(batch) && batch.getMessage().isEmpty();
+            boolean quiet =
+                    !Maintenances.isUnavailable(batch) && batch.getMessage().isEmpty();
             if (quiet && seen.merge(batch.getPhase(), 1, Integer::sum) > QUIET_ROWS_MAX) {
                 omitted++;
             } else {
@@ -56,7 +57,9 @@ public record MaintenanceTable(Ages ages) {
         }
         return of(List.of(maintenance)) + "\n" + table
                 + (omitted == 0 ? "" : "... and " + omitted + " more that are pending or done; -o yaml lists all\n")
-                + (maintenance.getDeadlineMillis() == 0 ? "" : "\nDeadline: " + utc(maintenance.getDeadlineMillis()) + "\n")
+                + (maintenance.getDeadlineMillis() == 0
+                        ? ""
+                        : "\nDeadline: " + utc(maintenance.getDeadlineMillis()) + "\n")
                 + missed(maintenance).map(text -> "\n" + text + "\n").orElse("");
     }
 
@@ -73,7 +76,8 @@ public record MaintenanceTable(Ages ages) {
         return maintenance.getStatus().getReservationsList().stream()
                 .filter(window -> window.getName().equals(Maintenances.reservation(maintenance, index))
                         && window.getStartMillis() > ages.nowMillis())
-                .map(window -> "; takes jobs that end within " + Ages.length(window.getStartMillis() - ages.nowMillis()))
+                .map(window ->
+                        "; takes jobs that end within " + Ages.length(window.getStartMillis() - ages.nowMillis()))
                 .findFirst()
                 .orElse("");
     }

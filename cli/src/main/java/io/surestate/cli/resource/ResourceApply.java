@@ -109,8 +109,10 @@ public final class ResourceApply extends ClusterCommand {
                 .min(Comparator.naturalOrder())
                 .ifPresent(setting ->
                         ClusterLevel.of(session.status().getMeta()).require(setting.level(), "for " + setting.key()));
-        if (resources.stream().anyMatch(resource -> resource.getService().getRollout().getReplaceSplit())) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SPLIT_REPLICAS, "for rollout.replaceSplit");
+        if (resources.stream()
+                .anyMatch(resource -> resource.getService().getRollout().getReplaceSplit())) {
+            ClusterLevel.of(session.status().getMeta())
+                    .require(FeatureLevels.SPLIT_REPLICAS, "for rollout.replaceSplit");
         }
         int level = FeatureLevels.SNP_LAUNCH_RULES;
         if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)

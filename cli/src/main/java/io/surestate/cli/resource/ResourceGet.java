@@ -1,6 +1,5 @@
 package io.surestate.cli.resource;
 
-import io.surestate.command.output.Ages;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
@@ -13,6 +12,7 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
@@ -65,7 +65,8 @@ public final class ResourceGet extends ClusterCommand {
                             Resource.of(ConfigResources.path(found.get(0)), found.get(0)),
                             () -> details(session, found.get(0)));
         } else {
-            printer(output).messages("resources", found, ConfigResources::path, () -> table(session, found, FIELDS_CHARS_MAX));
+            printer(output)
+                    .messages("resources", found, ConfigResources::path, () -> table(session, found, FIELDS_CHARS_MAX));
         }
         return ExitCode.DONE;
     }

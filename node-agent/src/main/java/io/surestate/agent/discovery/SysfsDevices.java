@@ -42,13 +42,14 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
 
     @Override
     public long pageCacheBytes(Device device) {
-        return new GpuMemoryNodes(proc, sysfs).of(device).stream()
-                .map(node -> sysfs.resolve("devices/system/node/node" + node))
-                .flatMap(node -> PAGE_CACHE
-                        .matcher(SysfsFiles.text(node.resolve("meminfo")))
-                        .results())
-                .mapToLong(kibibytes -> Long.parseLong(kibibytes.group(1)) << 10)
-                .sum();
+        return new GpuMemoryNodes(proc, sysfs)
+                .of(device).stream()
+                        .map(node -> sysfs.resolve("devices/system/node/node" + node))
+                        .flatMap(node -> PAGE_CACHE
+                                .matcher(SysfsFiles.text(node.resolve("meminfo")))
+                                .results())
+                        .mapToLong(kibibytes -> Long.parseLong(kibibytes.group(1)) << 10)
+                        .sum();
     }
 
     private List<String> nvidia(String address, String id) {

@@ -1,11 +1,11 @@
 package io.surestate.agent.fake;
 
-import java.util.function.BooleanSupplier;
-import io.surestate.api.v1.HealthReport;
 import io.surestate.agent.core.NodeHealthService;
+import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.RepairOrder;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.surestate.api.v1.RepairOrder;
+import java.util.function.BooleanSupplier;
 
 /** Stands in for the repair hook of a simulated node. A repair takes two seconds. Only the agent thread uses it. */
 public final class SimulatedRepairs implements NodeHealthService {

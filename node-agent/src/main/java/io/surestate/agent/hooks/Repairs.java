@@ -1,6 +1,5 @@
 package io.surestate.agent.hooks;
 
-import java.util.TreeMap;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Futures;
 import io.surestate.api.HookFailures;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

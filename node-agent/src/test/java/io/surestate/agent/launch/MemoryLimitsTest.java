@@ -108,7 +108,8 @@ class MemoryLimitsTest {
                             node::build,
                             0,
                             RdmaAccess.of(RdmaPolicy.AUTO),
-                            new GpuMemoryNodes(root, root), isolates,
+                            new GpuMemoryNodes(root, root),
+                            isolates,
                             ImexDevices.OF_THIS_NODE)
                     .bounds(task.build())
                     .numaNodes();

@@ -109,7 +109,8 @@ class ImexTasksTest {
                     () -> node,
                     60,
                     RdmaAccess.of(RdmaPolicy.AUTO),
-                    new GpuMemoryNodes(root, root), false,
+                    new GpuMemoryNodes(root, root),
+                    false,
                     imex);
             TaskStage stage = new ImexStage(imex, () -> false);
             try (ProcessDriver driver = new ProcessDriver(

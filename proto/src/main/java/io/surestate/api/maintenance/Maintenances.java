@@ -1,10 +1,11 @@
 package io.surestate.api.maintenance;
 
-import io.surestate.api.v1.MaintenanceBatchOrBuilder;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.BatchPhase;
 import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.api.v1.MaintenancePhase;
-import io.surestate.api.node.ShortNames;
+import io.surestate.api.v1.NodeStatus;
 import java.util.stream.Stream;
 
 /** Reads the status of a rolling maintenance. Apply uses these functions, so a change needs a feature level. */
@@ -31,6 +32,12 @@ public final class Maintenances {
     public static boolean isInRepair(MaintenanceBatchOrBuilder batch) {
         return batch.getPhase() == BatchPhase.BATCH_PHASE_REPAIRING
                 || batch.getPhase() == BatchPhase.BATCH_PHASE_CHECKING;
+    }
+
+    /** Returns whether the node runs the repair of a maintenance, which expects it to reboot and fails if it does not return. */
+    public static boolean isRepairing(NodeStatus node) {
+        return !node.getHealth().getMaintenance().isEmpty()
+                && !node.getCordon().getMaintenance().isEmpty();
     }
 
     public static Stream<String> nodes(Maintenance maintenance) {

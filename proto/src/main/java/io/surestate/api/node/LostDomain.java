@@ -1,5 +1,6 @@
 package io.surestate.api.node;
 
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
@@ -30,7 +31,8 @@ public record LostDomain(String path, List<Node> lost, int nodes) {
         List<LostDomain> found = new ArrayList<>();
         members.forEach((path, nodes) -> {
             List<Node> lost = nodes.stream()
-                    .filter(node -> node.getStatus().getState() == NodeState.NODE_STATE_LOST)
+                    .filter(node -> node.getStatus().getState() == NodeState.NODE_STATE_LOST
+                            && !Maintenances.isRepairing(node.getStatus()))
                     .toList();
             if (lost.size() > 1 && 2 * lost.size() >= nodes.size()) {
                 found.add(new LostDomain(DomainNames.text(path), lost, nodes.size()));

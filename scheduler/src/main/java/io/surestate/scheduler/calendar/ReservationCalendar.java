@@ -1,10 +1,10 @@
 package io.surestate.scheduler.calendar;
 
-import java.util.Map;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.JobSpec;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The present or next window of each advance reservation, at one moment. Immutable. */

@@ -95,7 +95,9 @@ public record Window(
 
     /** Describes the window for users. */
     public String describe() {
-        return (preallocated ? "pre-allocation " + alias(name()) + " for a recurring job" : "reservation " + name() + (preempts() ? "" : " for rolling maintenance"))
+        return (preallocated
+                        ? "pre-allocation " + alias(name()) + " for a recurring job"
+                        : "reservation " + name() + (preempts() ? "" : " for rolling maintenance"))
                 + " ("
                 + Words.counted(reservation.getNodesCount(), "node") + ", "
                 + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000)

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.filter;
 
-import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.Supernodes;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.capacity.NodeRow;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.surestate.scheduler.maintenance;
 
 import io.surestate.api.v1.BatchPhase;
-import java.util.Comparator;
-import io.surestate.scheduler.calendar.LastEnds;
-import java.util.List;
 import io.surestate.api.v1.MaintenanceBatch;
+import io.surestate.scheduler.cluster.usage.LastEnds;
+import java.util.Comparator;
+import java.util.List;
 
 /** Chooses the batches that empty next. Pure. */
 final class BatchChoice {

@@ -1,19 +1,19 @@
 package io.surestate.scheduler.maintenance;
 
-import io.surestate.api.v1.BatchPhase;
-import java.util.function.BiFunction;
 import io.surestate.api.HostRanges;
-import java.util.List;
-import io.surestate.api.v1.MaintenanceBatch;
-import java.util.Map;
-import io.surestate.api.v1.NodeBaseline;
-import io.surestate.statemachine.state.NodeEntry;
-import java.util.Optional;
 import io.surestate.api.Ranges;
+import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.MaintenanceBatch;
+import io.surestate.api.v1.NodeBaseline;
 import io.surestate.statemachine.health.Remediation;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /** Takes a batch from the start of its repair to its return or its failure. It edits the batch, and is used for one step. */
 record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges changes) {
@@ -153,7 +153,8 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
 
     /** Keeps the nodes cordoned whose repair has begun. */
     void keepClosed() {
-        batch.getBaselinesList().forEach(node -> changes.keep(node.getNode(), at.cordon().build()));
+        batch.getBaselinesList()
+                .forEach(node -> changes.keep(node.getNode(), at.cordon().build()));
     }
 
     private Map<String, String> regressions() {
@@ -172,7 +173,7 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
 
     private static String describe(Map<String, String> problems) {
         Map.Entry<String, String> first = problems.entrySet().iterator().next();
-        return "node " + first.getKey()
-                + (problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)") + ": " + first.getValue();
+        return "node " + first.getKey() + (problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)")
+                + ": " + first.getValue();
     }
 }

@@ -1,11 +1,11 @@
 package io.surestate.scheduler.maintenance;
 
-import java.util.ArrayList;
 import io.surestate.api.v1.Cordon;
-import io.surestate.scheduler.calendar.LastEnds;
+import io.surestate.scheduler.cluster.usage.LastEnds;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.surestate.statemachine.state.NodeEntry;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -44,7 +44,8 @@ record Emptying(Moment at, Occupancy occupancy, long drainFrom) {
         boolean closed = windowStart <= at.now()
                 || occupancy.occupants().stream().anyMatch(one -> one.exit() == Occupancy.Exit.EXTERNAL);
         Map<String, List<Occupancy.Occupant>> byNode = new TreeMap<>();
-        occupancy.occupants()
+        occupancy
+                .occupants()
                 .forEach(one -> byNode.computeIfAbsent(one.allocation().getNode(), first -> new ArrayList<>())
                         .add(one));
         Map<String, Cordon> cordons = new TreeMap<>();

@@ -1,18 +1,18 @@
 package io.surestate.scheduler.maintenance;
 
-import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.AdvanceReservation;
-import java.util.ArrayList;
 import io.surestate.api.v1.BatchPhase;
-import io.surestate.statemachine.state.ClusterState;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.MaintenancePhase;
 import io.surestate.api.v1.MaintenanceStatus;
-import io.surestate.api.maintenance.Maintenances;
-import java.util.Optional;
+import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -156,9 +156,13 @@ public final class MaintenancePlanner {
             status.setPhase(MaintenancePhase.MAINTENANCE_PHASE_COMPLETED).setFinishedMillis(at.now());
         } else if (maintenance.getCancelled() && !repairing) {
             status.setPhase(MaintenancePhase.MAINTENANCE_PHASE_CANCELLED).setFinishedMillis(at.now());
-            batches.stream().filter(Maintenances::isClosed).forEach(batch -> repair(batch).abandon());
+            batches.stream()
+                    .filter(Maintenances::isClosed)
+                    .forEach(batch -> repair(batch).abandon());
         } else {
-            batches.stream().filter(Maintenances::isClosed).forEach(batch -> repair(batch).keepClosed());
+            batches.stream()
+                    .filter(Maintenances::isClosed)
+                    .forEach(batch -> repair(batch).keepClosed());
             status.setPhase(failed.isPresent() ? MaintenancePhase.MAINTENANCE_PHASE_FAILED : unfinishedPhase());
         }
     }
@@ -170,7 +174,9 @@ public final class MaintenancePlanner {
     }
 
     private String named(MaintenanceBatch.Builder batch) {
-        return batch.getDomain().isEmpty() ? "" : Maintenances.name(batch, at.state().shortNames()) + ": ";
+        return batch.getDomain().isEmpty()
+                ? ""
+                : Maintenances.name(batch, at.state().shortNames()) + ": ";
     }
 
     private Optional<MaintenanceBatch.Builder> unhealthyBatch() {
@@ -183,7 +189,9 @@ public final class MaintenancePlanner {
     private Optional<MaintenanceBatch.Builder> blockedBatch() {
         return batches.stream().anyMatch(Maintenances::isUnavailable)
                 ? Optional.empty()
-                : batches.stream().filter(batch -> !batch.getMessage().isEmpty()).findFirst();
+                : batches.stream()
+                        .filter(batch -> !batch.getMessage().isEmpty())
+                        .findFirst();
     }
 
     private void estimate(List<BatchChoice.Candidate> waiting, Timetable timetable) {
@@ -198,7 +206,8 @@ public final class MaintenancePlanner {
         batches.stream().filter(Maintenances::isInRepair).forEach(batch -> starts.add(batch.getRepairStartedMillis()));
         waiting.stream()
                 .filter(one -> !Maintenances.isInRepair(one.batch()))
-                .forEach(one -> (one.isEmptying() ? starts : pending).add(one.occupancy().emptyBy()));
+                .forEach(one -> (one.isEmptying() ? starts : pending)
+                        .add(one.occupancy().emptyBy()));
         long end = timetable.expectedEnd(starts, pending);
         if (Math.abs(end - status.getExpectedEndMillis())
                 > Math.max(ESTIMATE_PRECISION_MILLIS, (end - at.now()) / ESTIMATE_PARTS)) {

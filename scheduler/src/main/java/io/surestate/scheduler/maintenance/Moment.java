@@ -1,12 +1,12 @@
 package io.surestate.scheduler.maintenance;
 
+import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.statemachine.state.ClusterState;
-import java.util.Collections;
-import io.surestate.api.v1.Cordon;
-import java.util.List;
-import io.surestate.api.v1.Maintenance;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,7 +21,9 @@ record Moment(ClusterState state, Maintenance maintenance, long now) {
     }
 
     List<NodeEntry> nodes(MaintenanceBatchOrBuilder batch) {
-        return batch.getNodesList().stream().flatMap(name -> node(name).stream()).toList();
+        return batch.getNodesList().stream()
+                .flatMap(name -> node(name).stream())
+                .toList();
     }
 
     /** Returns the cordon that closes a node for this maintenance. */

@@ -1,11 +1,11 @@
 package io.surestate.scheduler.maintenance;
 
-import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.api.v1.Cordon;
-import io.surestate.statemachine.maintenance.MaintenanceCordons;
-import java.util.Map;
 import io.surestate.api.v1.Node;
+import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.statemachine.maintenance.MaintenanceCordons;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,19 +1,19 @@
 package io.surestate.scheduler.maintenance;
 
 import io.surestate.api.DeviceCondition;
-import io.surestate.api.v1.HookFailure;
 import io.surestate.api.HookFailures;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.surestate.api.Names;
+import io.surestate.api.Words;
+import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.NodeBaseline;
 import io.surestate.api.v1.NodeCondition;
-import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeStatus;
-import java.util.Optional;
 import io.surestate.api.v1.Quarantine;
-import io.surestate.api.Words;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /** Compares a node after its repair with what it was before. Pure. */
 final class NodeFaults {
@@ -47,10 +47,11 @@ final class NodeFaults {
         if (devices < before.getDevices()) {
             return Optional.of("it has " + devices + " of its " + Words.counted(before.getDevices(), "device"));
         }
-        return hookFailure(node).or(() -> of(node).entrySet().stream()
-                .filter(fault -> !before.getFaultsList().contains(fault.getKey()))
-                .map(Map.Entry::getValue)
-                .findFirst());
+        return hookFailure(node)
+                .or(() -> of(node).entrySet().stream()
+                        .filter(fault -> !before.getFaultsList().contains(fault.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findFirst());
     }
 
     /** Maps the name of each fault to its description. */

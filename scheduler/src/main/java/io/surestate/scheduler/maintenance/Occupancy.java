@@ -1,21 +1,21 @@
 package io.surestate.scheduler.maintenance;
 
-import io.surestate.api.v1.NodeStatus;
-import io.surestate.api.v1.PoolPhase;
-import io.surestate.api.v1.MaintenanceBatchOrBuilder;
+import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.CheckpointSignal;
-import java.util.Comparator;
 import io.surestate.api.v1.Job;
-import io.surestate.statemachine.state.JobEntry;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.scheduler.calendar.LastEnds;
-import java.util.List;
-import io.surestate.api.Names;
-import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.api.v1.NodeState;
-import java.util.Optional;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.scheduler.cluster.usage.LastEnds;
 import io.surestate.statemachine.health.Remediation;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
 /** Describes what keeps one batch from its repair. Times are timestamps. Immutable. */
 final class Occupancy {
@@ -120,7 +120,8 @@ final class Occupancy {
             return nodes.stream().findFirst().map(node -> waitsFor(node, "is down"));
         }
         return nodes.stream()
-                .filter(node -> node.ready() && node.node().getStatus().getHealth().getRepairsMax() == 0)
+                .filter(node ->
+                        node.ready() && node.node().getStatus().getHealth().getRepairsMax() == 0)
                 .findFirst()
                 .map(node -> waitsFor(node, "has no repair hook"));
     }
@@ -142,7 +143,8 @@ final class Occupancy {
     }
 
     private String describe(Occupant last) {
-        Optional<Job> job = at.state().job(last.allocation().getTask().getJobUid()).map(JobEntry::job);
+        Optional<Job> job =
+                at.state().job(last.allocation().getTask().getJobUid()).map(JobEntry::job);
         if (job.isEmpty()) {
             return "waits for the owner of allocation " + last.allocation().getId() + " to release it";
         }

@@ -1,11 +1,11 @@
 package io.surestate.scheduler.maintenance;
 
-import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.api.v1.BatchPhase;
-import java.util.Collections;
-import io.surestate.scheduler.calendar.LastEnds;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.MaintenanceBatchOrBuilder;
+import io.surestate.scheduler.cluster.usage.LastEnds;
+import java.util.Collections;
+import java.util.List;
 import java.util.PriorityQueue;
 
 /** Estimates the times of a maintenance from its finished batches. Times are timestamps. Immutable. */
@@ -30,8 +30,8 @@ final class Timetable {
         repairMillis = (long) measured.stream()
                 .mapToLong(batch -> Math.max(0, batch.getFinishedMillis() - batch.getRepairStartedMillis()))
                 .average()
-                .orElse((double)
-                        Math.min(REPAIR_MILLIS_ASSUMED, maintenance.getTimeoutMillis()) + maintenance.getStableAfterMillis());
+                .orElse((double) Math.min(REPAIR_MILLIS_ASSUMED, maintenance.getTimeoutMillis())
+                        + maintenance.getStableAfterMillis());
         emptyingMillis = (long) measured.stream()
                 .mapToLong(batch -> Math.max(0, batch.getRepairStartedMillis() - batch.getStartedMillis()))
                 .average()
@@ -62,7 +62,8 @@ final class Timetable {
      * @param pending has the time by which each other batch would be empty if it took no more jobs
      */
     long expectedEnd(List<Long> repairStarts, List<Long> pending) {
-        if (drainFrom == LastEnds.NEVER && (repairStarts.contains(LastEnds.NEVER) || pending.contains(LastEnds.NEVER))) {
+        if (drainFrom == LastEnds.NEVER
+                && (repairStarts.contains(LastEnds.NEVER) || pending.contains(LastEnds.NEVER))) {
             return 0;
         }
         long latest = Math.max(at.now(), drainFrom);

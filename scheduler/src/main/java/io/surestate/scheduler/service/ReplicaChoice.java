@@ -63,7 +63,11 @@ final class ReplicaChoice {
                 .thenComparing(next -> next.replica().replica().getVersion() == stable));
         while (current.size() > goal.replicas()) {
             ObservedReplica surplus = current.remove(0);
- stop(surplus, surplus.replica().getSplit() && service.getRollout().getReplaceSplit() ? SPLIT : "the service was scaled down");
+            stop(
+                    surplus,
+                    surplus.replica().getSplit() && service.getRollout().getReplaceSplit()
+                            ? SPLIT
+                            : "the service was scaled down");
         }
         while (!leaving.isEmpty() && ready() > goal.replicas()) {
             stop(leaving.remove(0));
@@ -92,7 +96,9 @@ final class ReplicaChoice {
                         : "replaced by version " + goal.version());
         if (one.failure().isPresent()) {
             stop(one, one.failure().get().message());
-        } else if (!outdated && vacate.isEmpty() && goal.split().equals(Optional.of(one.replica().getJobUid()))) {
+        } else if (!outdated
+                && vacate.isEmpty()
+                && goal.split().equals(Optional.of(one.replica().getJobUid()))) {
             leaving.add(new Leaving(one, SPLIT, false));
         } else if (!outdated && vacate.isEmpty()) {
             current.add(one);
@@ -158,7 +164,9 @@ final class ReplicaChoice {
     Optional<String> blocked() {
         Optional<String> cause = leaving.stream()
                 .findFirst()
-                .map(next -> (next.vacates() ? next.reason() + ", which" : goal.split().isPresent() ? "a split replica" : "the rollout")
+                .map(next -> (next.vacates()
+                                ? next.reason() + ", which"
+                                : goal.split().isPresent() ? "a split replica" : "the rollout")
                         + " waits for a replacement, since "
                         + (floor(next) == service.getMinReady() ? "minReady" : "maxUnavailable")
                         + " lets no more replicas stop")

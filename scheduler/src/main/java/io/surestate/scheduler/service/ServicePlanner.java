@@ -1,21 +1,21 @@
 package io.surestate.scheduler.service;
 
-import io.surestate.statemachine.decision.FeatureLevels;
-import java.util.Optional;
-import io.surestate.api.v1.RolloutState;
 import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.Replica;
+import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.ServiceVersion;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.ReconcileService;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -56,7 +56,8 @@ public final class ServicePlanner {
             Memory memory = memories.computeIfAbsent(key, first -> new Memory());
             List<ObservedReplica> replicas = service.getStatus().getReplicasList().stream()
                     .map(replica -> ObservedReplica.of(state, replica, signals, nowMillis))
-                    .map(one -> one.withSplit(marksSplit && splits.split(state, one).isPresent()))
+                    .map(one ->
+                            one.withSplit(marksSplit && splits.split(state, one).isPresent()))
                     .toList();
             ServiceStatus.Builder status = observed(service, replicas, memory.scaler, nowMillis);
             Optional<String> split = replacesSplit(service)
@@ -66,7 +67,13 @@ public final class ServicePlanner {
                             one -> splits.hasRoom(state, one.job().orElseThrow().job(), signals.backfill(), nowMillis),
                             nowMillis)
                     : Optional.empty();
-            ServiceStep step = step(service, status, replicas, vacated, new Demands(blockedStops.getOrDefault(key, 0), split), nowMillis);
+            ServiceStep step = step(
+                    service,
+                    status,
+                    replicas,
+                    vacated,
+                    new Demands(blockedStops.getOrDefault(key, 0), split),
+                    nowMillis);
             if (isDue(step, nowMillis >= memory.nextMessageMillis)) {
                 memory.nextMessageMillis = nowMillis + MESSAGE_MILLIS;
                 steps.add(step);
@@ -113,14 +120,21 @@ public final class ServicePlanner {
         int wanted = Math.max(status.getDesired(), service.getMinReady() + demands.blockedStops());
         ReplicaChoice choice = new ReplicaChoice(
                 service,
-                new ReplicaChoice.Goal(version.getNumber(), status.getDesired(), wanted, rollout.stage(), demands.split()),
+                new ReplicaChoice.Goal(
+                        version.getNumber(), status.getDesired(), wanted, rollout.stage(), demands.split()),
                 nowMillis);
         choice.choose(replicas, vacated);
         rollout.completeIfDone(choice.staying(), choice.starts());
         boolean backsOff = choice.starts() > 0 && nowMillis < status.getBackoffUntilMillis();
         ServiceWaits.explain(service, choice, backsOff, status);
         if (status.getMessage().isEmpty()) {
-            choice.staying().stream().flatMap(one -> splits.split(vacated.state(), one).map(placement -> ServiceWaits.split(service, one.replica(), placement)).stream()).findFirst().ifPresent(status::mergeFrom);
+            choice.staying().stream()
+                    .flatMap(one -> splits
+                            .split(vacated.state(), one)
+                            .map(placement -> ServiceWaits.split(service, one.replica(), placement))
+                            .stream())
+                    .findFirst()
+                    .ifPresent(status::mergeFrom);
         }
         ReconcileService command = ReconcileService.newBuilder()
                 .setService(Services.key(service))
@@ -132,7 +146,11 @@ public final class ServicePlanner {
                 .setSubmissions(backsOff ? 0 : Math.min(choice.starts(), submissionsMax(version)))
                 .build();
         return new ServiceStep(
-                service, command, version, List.copyOf(vacated.surplus().keySet()), demands.split().isPresent());
+                service,
+                command,
+                version,
+                List.copyOf(vacated.surplus().keySet()),
+                demands.split().isPresent());
     }
 
     private static int submissionsMax(ServiceVersion version) {

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.service;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ProbeResult;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import java.util.Map;
 import java.util.Optional;
 

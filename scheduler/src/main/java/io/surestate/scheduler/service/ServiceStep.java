@@ -22,7 +22,12 @@ import java.util.List;
  * @param avoided nodes on which they must not run
  * @param replacesSplit whether they must have as few domains as possible
  */
-public record ServiceStep(Service service, ReconcileService command, ServiceVersion version, List<String> avoided, boolean replacesSplit) {
+public record ServiceStep(
+        Service service,
+        ReconcileService command,
+        ServiceVersion version,
+        List<String> avoided,
+        boolean replacesSplit) {
     /** Returns the job of a replica as a user would submit it, named like the service. */
     public static Job request(Service service, ServiceVersion version, List<String> avoided) {
         JobSpec.Builder spec = version.getTemplate().toBuilder();

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.service;
 
-import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.Words;
+import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.RolloutState;

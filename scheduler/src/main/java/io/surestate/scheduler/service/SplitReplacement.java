@@ -1,9 +1,9 @@
 package io.surestate.scheduler.service;
 
+import io.surestate.api.v1.ReplicaState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import io.surestate.api.v1.ReplicaState;
 
 /**
  * Chooses the split replica of one service that is replaced now, if the service asks for that. The replacement then follows the rules of
@@ -42,7 +42,8 @@ final class SplitReplacement {
                 .filter(one -> one.is(ReplicaState.REPLICA_STATE_PENDING))
                 .isPresent();
         boolean isStarting = replacement
-                .filter(one -> one.is(ReplicaState.REPLICA_STATE_STARTING) && !one.replica().getSplit())
+                .filter(one -> one.is(ReplicaState.REPLICA_STATE_STARTING)
+                        && !one.replica().getSplit())
                 .isPresent();
         return split.filter(one -> isStarting || ((begins || isQueued) && hasRoom.test(one)))
                 .map(one -> one.replica().getJobUid());

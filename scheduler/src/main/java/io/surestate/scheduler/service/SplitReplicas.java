@@ -1,27 +1,27 @@
 package io.surestate.scheduler.service;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
-import io.surestate.scheduler.cluster.claim.Claimant;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.scheduler.tenant.DecayedUsage;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobPlacement;
-import io.surestate.scheduler.summary.JobPlacements;
-import java.util.List;
-import java.util.Map;
-import io.surestate.scheduler.view.NodeSignals;
-import io.surestate.scheduler.cluster.claim.OpenNodes;
-import java.util.Optional;
+import io.surestate.api.v1.ReplicaState;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.view.PlacementViews;
-import io.surestate.api.v1.ReplicaState;
-import java.util.TreeMap;
-import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.summary.JobPlacements;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Finds the replicas that have more domains than they need, and whether a new one would have fewer. Both take a search, so it keeps

@@ -1,15 +1,15 @@
 package io.surestate.scheduler.summary;
 
-import io.surestate.api.v1.AdvanceReservation;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.maintenance.Maintenances;
-import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.DueCause;
 import io.surestate.api.v1.DueService;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -35,7 +35,9 @@ final class DueServices {
         }
         for (NodeEntry entry : state.cordonedNodes()) {
             Cordon cordon = entry.node().getStatus().getCordon();
-            if (cordon.getDrain() && !cordon.getPool() && cordon.getMaintenance().isEmpty()) {
+            if (cordon.getDrain()
+                    && !cordon.getPool()
+                    && cordon.getMaintenance().isEmpty()) {
                 add(entry.node().getName(), DueCause.DUE_CAUSE_DRAIN, cordon.getReason(), cordon.getSinceMillis());
             }
         }
@@ -48,11 +50,16 @@ final class DueServices {
     private void addBatches(Maintenance maintenance) {
         for (AdvanceReservation window : maintenance.getStatus().getReservationsList()) {
             window.getNodesList()
-                    .forEach(node -> add(node, DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), window.getStartMillis()));
+                    .forEach(node ->
+                            add(node, DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), window.getStartMillis()));
         }
         for (MaintenanceBatch batch : maintenance.getStatus().getBatchesList()) {
             batch.getBaselinesList()
-                    .forEach(node -> add(node.getNode(), DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), batch.getRepairStartedMillis()));
+                    .forEach(node -> add(
+                            node.getNode(),
+                            DueCause.DUE_CAUSE_MAINTENANCE,
+                            maintenance.getName(),
+                            batch.getRepairStartedMillis()));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.surestate.scheduler.virtual;
 
-import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
@@ -229,7 +229,9 @@ public final class VirtualCluster {
     /** Reports what the hooks of a node have found. */
     public void reportHealth(String node, HealthReport health) {
         apply(Envelope.newBuilder()
-                .setReportTasks(ReportTasks.newBuilder().setNode(node).setReport(report(node).setHealth(health))));
+                .setReportTasks(ReportTasks.newBuilder()
+                        .setNode(node)
+                        .setReport(report(node).setHealth(health))));
     }
 
     /** Fences a node permanently. */

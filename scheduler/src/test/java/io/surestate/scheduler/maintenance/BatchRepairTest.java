@@ -8,24 +8,29 @@ import static io.surestate.scheduler.maintenance.MaintainedRacks.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.Arguments;
-import java.util.function.Consumer;
-import io.surestate.log.v1.CordonNode;
-import io.surestate.log.v1.DeleteResources;
+import io.surestate.api.node.LostDomain;
 import io.surestate.api.v1.DeviceHealth;
-import io.surestate.log.v1.Envelope;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.HookKind;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.surestate.api.v1.ResourceRef;
+import io.surestate.log.v1.CordonNode;
+import io.surestate.log.v1.DeleteResources;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.LoseNode;
+import io.surestate.log.v1.SuspectNode;
+import io.surestate.log.v1.UncordonNode;
+import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import io.surestate.scheduler.cluster.TestCluster;
-import io.surestate.log.v1.UncordonNode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks when a rack returns from its repair, and what becomes of one that does not. */
 class BatchRepairTest {
@@ -35,7 +40,10 @@ class BatchRepairTest {
     private final TestCluster test = racks.test;
 
     private static void failCheck(HealthReport.Builder report) {
-        report.addFailedChecksBuilder().setHook(HookKind.HOOK_KIND_CHECK).setName("nhc").setReason("no driver");
+        report.addFailedChecksBuilder()
+                .setHook(HookKind.HOOK_KIND_CHECK)
+                .setName("nhc")
+                .setReason("no driver");
     }
 
     private void failHookOfA1() {
@@ -49,7 +57,8 @@ class BatchRepairTest {
         failHookOfA1();
 
         assertThat(racks.phase() + " " + racks.batches()).isEqualTo("FAILED FAILED PENDING PENDING");
-        assertThat(racks.stored().getStatus().getMessage()).isEqualTo("a: node a1: the repair hook failed: exit code 3");
+        assertThat(racks.stored().getStatus().getMessage())
+                .isEqualTo("a: node a1: the repair hook failed: exit code 3");
         assertThat(racks.cordoned()).containsExactly("a0", "a1");
         racks.results.clear();
         racks.change(maintenance -> maintenance.setRetries(1));
@@ -121,7 +130,8 @@ class BatchRepairTest {
 
         test.cluster.apply(Envelope.newBuilder()
                 .setDeleteResources(DeleteResources.newBuilder()
-                        .addResources(ResourceRef.newBuilder().setKind("maintenance").setName("update"))));
+                        .addResources(
+                                ResourceRef.newBuilder().setKind("maintenance").setName("update"))));
 
         assertThat(racks.cordoned()).containsExactly("a0", "a1");
         assertThat(racks.status("a0").getCordon().getMaintenance()).isEmpty();
@@ -157,7 +167,9 @@ class BatchRepairTest {
         assertThat(racks.phase() + " " + racks.batches()).isEqualTo("RUNNING CHECKING EMPTYING PENDING");
         racks.pass(MINUTE);
         assertThat(racks.phase() + " " + racks.batches()).isEqualTo("FAILED FAILED PENDING PENDING");
-        assertThat(racks.stored().getStatus().getMessage()).startsWith("a: node a1: ").contains(text);
+        assertThat(racks.stored().getStatus().getMessage())
+                .startsWith("a: node a1: ")
+                .contains(text);
         assertThat(racks.cordoned()).containsExactly("a0", "a1");
     }
 
@@ -182,7 +194,28 @@ class BatchRepairTest {
         assertThat(racks.stored().getStatus().getBatches(0).getMessage()).isEqualTo("the repair hook runs on a0");
         racks.pass(MINUTE);
 
-        assertThat(racks.stored().getStatus().getMessage()).isEqualTo("a: node a0: its repair has not ended within 1 h");
+        assertThat(racks.stored().getStatus().getMessage())
+                .isEqualTo("a: node a0: its repair has not ended within 1 h");
+    }
+
+    @Test
+    void aRackThatRebootsIsNotLostUnlessItsMaintenanceHasEnded() {
+        racks.hanging.addAll(List.of("a0", "a1"));
+        racks.start(maintenance -> maintenance.setTimeoutMillis(MINUTE));
+        for (String node : List.of("a0", "a1")) {
+            long epoch = racks.status(node).getEpoch();
+            test.cluster.apply(Envelope.newBuilder()
+                    .setSuspectNode(SuspectNode.newBuilder().setNode(node).setEpoch(epoch)));
+            test.pass(HOUR);
+            test.cluster.apply(Envelope.newBuilder()
+                    .setLoseNode(LoseNode.newBuilder().setNode(node).setEpoch(epoch)));
+        }
+        Supplier<List<LostDomain>> lost = () -> LostDomain.among(
+                test.state().nodes().stream().map(NodeEntry::node).toList());
+
+        assertThat(lost.get()).isEmpty();
+        racks.change(maintenance -> maintenance.setCancelled(true));
+        assertThat(lost.get()).hasSize(1);
     }
 
     @Test
@@ -207,8 +240,10 @@ class BatchRepairTest {
     void anUncordonOpensNoNodeInRepairAndAnOperatorsCordonOutlastsIt() {
         racks.start(any -> {});
 
-        test.cluster.apply(Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("a0")));
-        test.cluster.apply(Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode("a1")));
+        test.cluster.apply(
+                Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("a0")));
+        test.cluster.apply(
+                Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode("a1")));
 
         assertThat(racks.status("a0").getCordon().getMaintenance()).isEqualTo("update");
         racks.pass(HOUR);
@@ -234,11 +269,17 @@ class BatchRepairTest {
         return Stream.of(
                 refusal("nodes: absent", Maintenance.Builder::clearLevel),
                 refusal("level: ", maintenance -> maintenance.setLevel("row")),
-                refusal("a node that has registered", maintenance -> maintenance.addNodes("a0").addNodes("z9")),
+                refusal(
+                        "a node that has registered",
+                        maintenance -> maintenance.addNodes("a0").addNodes("z9")),
                 refusal("node c1 has no repair hook", maintenance -> maintenance.addNodes("c1")),
                 refusal("node a0 is in maintenance update", maintenance -> maintenance.addNodes("a0")),
-                refusal("in the future", maintenance -> maintenance.addNodes("b0").setDeadlineMillis(START)),
-                refusal("one of its nodes", maintenance -> maintenance.addNodes("b0").addSkip("b1")),
+                refusal(
+                        "in the future",
+                        maintenance -> maintenance.addNodes("b0").setDeadlineMillis(START)),
+                refusal(
+                        "one of its nodes",
+                        maintenance -> maintenance.addNodes("b0").addSkip("b1")),
                 refusal("maxUnavailable: -1", maintenance -> maintenance.setMaxUnavailable(-1)),
                 refusal("control character", maintenance -> maintenance.setReason("a\nb")),
                 refusal("changed", maintenance -> maintenance.setName("update").addNodes("b0")));

@@ -8,17 +8,17 @@ import static io.surestate.scheduler.maintenance.MaintainedRacks.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
-import io.surestate.scheduler.summary.DomainSummaries;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.log.v1.Envelope;
-import io.surestate.api.v1.Job;
-import java.util.List;
-import io.surestate.api.v1.Maintenance;
 import io.surestate.log.v1.PutResources;
-import io.surestate.statemachine.resource.ResourceKinds;
-import org.junit.jupiter.api.Test;
 import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.summary.DomainSummaries;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Checks in which order racks empty, and what may run on them meanwhile. */
 class EmptyingTest {
@@ -46,7 +46,9 @@ class EmptyingTest {
         assertThat(test.preemptions).isEmpty();
         assertThat(racks.cordoned()).isEmpty();
         assertThat(test.state().policy().reservations()).isEmpty();
-        assertThat(racks.status("a0").getHealth().getRepairs()).as("attempts used").isZero();
+        assertThat(racks.status("a0").getHealth().getRepairs())
+                .as("attempts used")
+                .isZero();
     }
 
     @Test
@@ -67,8 +69,10 @@ class EmptyingTest {
 
         racks.start(maintenance -> maintenance.setMaxUnavailable(2));
 
-        assertThat(DomainSummaries.of(test.state(), test.now(), List.of(), BackfillReservations.NONE).getDomainsList())
-                .extracting(rack -> rack.getDue().getReason() + " " + rack.getDue().getFromMillis())
+        assertThat(DomainSummaries.of(test.state(), test.now(), List.of(), BackfillReservations.NONE)
+                        .getDomainsList())
+                .extracting(
+                        rack -> rack.getDue().getReason() + " " + rack.getDue().getFromMillis())
                 .containsExactly("update " + START, "update " + (START + HOUR), " 0");
     }
 
@@ -193,7 +197,11 @@ class EmptyingTest {
         saving.getSpecBuilder().getSavesStateBuilder();
         Job.Builder plain = on("a0", "plain", HOUR);
         for (Job.Builder job : List.of(saving, plain)) {
-            job.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().getDevicesBuilder(0).setCount(1);
+            job.getSpecBuilder()
+                    .getGroupsBuilder(0)
+                    .getResourcesBuilder()
+                    .getDevicesBuilder(0)
+                    .setCount(1);
             test.run(job);
         }
 
@@ -243,10 +251,12 @@ class EmptyingTest {
     @Test
     void aRepairIsRefusedIfAJobHasStartedSinceItWasDecided() {
         racks.start(maintenance -> maintenance.setPaused(true));
-        Maintenance resumed = racks.stored().toBuilder().setPaused(false).clearStatus().build();
+        Maintenance resumed =
+                racks.stored().toBuilder().setPaused(false).clearStatus().build();
         test.cluster.apply(Envelope.newBuilder()
                 .setPutResources(PutResources.newBuilder().addResources(ResourceKinds.MAINTENANCE.wrap(resumed))));
-        AdvanceMaintenance decided = MaintenancePlanner.plan(test.state(), test.now()).get(0);
+        AdvanceMaintenance decided =
+                MaintenancePlanner.plan(test.state(), test.now()).get(0);
         test.run(on("a1", "quick", HOUR));
 
         assertThat(decided.getRepairsList()).containsExactly("a0", "a1");

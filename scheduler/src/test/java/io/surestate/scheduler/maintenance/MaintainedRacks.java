@@ -3,29 +3,29 @@ package io.surestate.scheduler.maintenance;
 import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.log.v1.AdvanceMaintenance;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.log.v1.Envelope;
-import java.util.HashMap;
-import java.util.HashSet;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Job;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
-import io.surestate.api.maintenance.Maintenances;
-import java.util.Map;
-import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.statemachine.resource.ResourceKinds;
-import java.util.Set;
 import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Runs the queue and the planner on racks of two nodes, such as {@code a0} and {@code a1}. A repair takes ten minutes. */
 final class MaintainedRacks {

@@ -50,7 +50,11 @@ public record VisibleResources(List<ResourceKind<?>> kinds, List<String> tenants
     /** Returns the kinds of an export, without those that came after this feature level, which its clients refuse in a list. */
     public VisibleResources exportedAt(int level) {
         return new VisibleResources(
-                kinds.stream().filter(kind -> kind.isExported() && kind.level() <= level).toList(), tenants, visibility);
+                kinds.stream()
+                        .filter(kind -> kind.isExported() && kind.level() <= level)
+                        .toList(),
+                tenants,
+                visibility);
     }
 
     /** Refuses a kind that does not exist, or that is closed to the current caller. */

@@ -147,7 +147,7 @@ public enum Metric {
     CLUSTER_NODES(
             Type.GAUGE,
             "cluster_nodes",
-            "Nodes that are ready, cordoned, draining, unhealthy (cordoned by a hook), suspected, lost, fenced or planned",
+            "Nodes that are ready, cordoned, draining, unhealthy (cordoned by a hook), suspected, lost, fenced, planned or in the repair of a maintenance",
             "state"),
     CLUSTER_CONDITIONS(
             Type.GAUGE, "cluster_node_conditions", "Nodes that are not lost and have the condition", "condition"),

@@ -1,16 +1,16 @@
 package io.surestate.statemachine.maintenance;
 
-import io.surestate.api.v1.BatchPhase;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.api.v1.Domain;
 import io.surestate.api.node.DomainNames;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
-import java.util.Map;
 import io.surestate.api.v1.Node;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Divides the nodes of a new maintenance into batches. Apply calls it. */
 public final class MaintenanceBatches {

@@ -1,16 +1,16 @@
 package io.surestate.statemachine.maintenance;
 
-import io.surestate.statemachine.state.ClusterState;
-import java.util.Collection;
-import io.surestate.api.node.DomainNames;
-import java.time.Instant;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.Names;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
-import io.surestate.statemachine.decision.StateTransaction;
 import java.util.TreeSet;
 
 /** Says why the cluster's state forbids a put of a maintenance. Apply calls it. */
@@ -54,7 +54,8 @@ public final class MaintenanceConflicts {
             return Optional.of(Names.message("nodes", name, "a node that has registered"));
         }
         return node.get().ready() && node.get().node().getStatus().getHealth().getRepairsMax() == 0
-                ? Optional.of("node " + name + " has no repair hook (expected: hooks.repair in its agent's configuration)")
+                ? Optional.of(
+                        "node " + name + " has no repair hook (expected: hooks.repair in its agent's configuration)")
                 : Optional.empty();
     }
 
@@ -73,7 +74,8 @@ public final class MaintenanceConflicts {
         long deadline = after.getDeadlineMillis();
         return deadline == 0
                         || deadline > now
-                        || deadline == before.map(Maintenance::getDeadlineMillis).orElse(0L)
+                        || deadline
+                                == before.map(Maintenance::getDeadlineMillis).orElse(0L)
                 ? Optional.empty()
                 : Optional.of("deadline: " + Instant.ofEpochMilli(deadline) + " (expected: a time in the future)");
     }

@@ -1,18 +1,18 @@
 package io.surestate.statemachine.maintenance;
 
-import io.surestate.log.v1.ChangedCordon;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.api.v1.Cordon;
+import io.surestate.api.Roles;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.node.DomainNames;
-import io.surestate.statemachine.health.HealthEdit;
+import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
-import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.Node;
-import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.api.v1.NodeStatus;
-import io.surestate.api.Roles;
+import io.surestate.log.v1.ChangedCordon;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.health.HealthEdit;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
 
 /** Sets and ends the cordons of a rolling maintenance. It never touches those of an operator, a pool or another maintenance. */
 public final class MaintenanceCordons {

@@ -1,19 +1,19 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.api.v1.Maintenance;
-import io.surestate.statemachine.maintenance.MaintenanceCordons;
 import io.surestate.api.v1.MaintenanceStatus;
+import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.health.HealthEdit;
+import io.surestate.statemachine.health.Remediation;
+import io.surestate.statemachine.maintenance.MaintenanceCordons;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
-import io.surestate.log.v1.Outcome;
-import io.surestate.statemachine.decision.Outcomes;
-import io.surestate.statemachine.health.Remediation;
-import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.decision.StateTransaction;
 
 /** Stores the status of a rolling maintenance, changes its cordons and begins its repairs, all at once or not at all. */
 public final class AdvanceMaintenanceHandler {

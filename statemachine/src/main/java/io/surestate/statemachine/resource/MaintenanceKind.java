@@ -1,32 +1,32 @@
 package io.surestate.statemachine.resource;
 
-import io.surestate.api.v1.ConfigResource.KindCase;
-import io.surestate.api.v1.BatchPhase;
-import io.surestate.api.maintenance.Maintenances;
+import com.google.protobuf.UnknownFieldSet;
+import io.surestate.api.Names;
+import io.surestate.api.Ranges;
 import io.surestate.api.limits.ApiLimits;
-import io.surestate.statemachine.decision.Caller;
-import io.surestate.statemachine.state.ClusterState;
+import io.surestate.api.limits.MaintenanceLimits;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.statemachine.decision.FeatureLevels;
-import java.time.Instant;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
+import io.surestate.api.v1.MaintenancePhase;
+import io.surestate.api.v1.MaintenanceStatus;
+import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.maintenance.MaintenanceBatches;
 import io.surestate.statemachine.maintenance.MaintenanceConflicts;
 import io.surestate.statemachine.maintenance.MaintenanceCordons;
-import io.surestate.api.limits.MaintenanceLimits;
-import io.surestate.api.v1.MaintenancePhase;
-import io.surestate.api.v1.MaintenanceStatus;
-import io.surestate.api.Names;
-import io.surestate.api.limits.NodeLimits;
+import io.surestate.statemachine.state.ClusterState;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import io.surestate.log.v1.Outcome;
-import io.surestate.api.Ranges;
 import java.util.Set;
-import io.surestate.statemachine.decision.StateTransaction;
 import java.util.TreeSet;
-import com.google.protobuf.UnknownFieldSet;
 
 /** Stores rolling maintenances. The first put forms the batches, and the leader's {@code MaintenancePlanner} decides the rest. */
 public final class MaintenanceKind extends ResourceKind<Maintenance> {
@@ -49,7 +49,8 @@ public final class MaintenanceKind extends ResourceKind<Maintenance> {
             throw new InvalidResourceException("nodes: absent (expected: nodes or domains, or a level such as nvlink)");
         }
         require(Ranges.problem("level (characters)", given.getLevel().length(), 0, ApiLimits.NAME_CHARS_MAX));
-        require(Ranges.problem("reason (characters)", given.getReason().length(), 0, MaintenanceLimits.REASON_CHARS_MAX));
+        require(Ranges.problem(
+                "reason (characters)", given.getReason().length(), 0, MaintenanceLimits.REASON_CHARS_MAX));
         if (given.getReason().chars().anyMatch(Character::isISOControl)) {
             throw new InvalidResourceException("reason: has a control character (expected: one line of text)");
         }
@@ -153,10 +154,10 @@ public final class MaintenanceKind extends ResourceKind<Maintenance> {
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<Maintenance> changed) {
         return changed.stream()
                 .flatMap(one -> MaintenanceConflicts.of(
-                                Optional.ofNullable(in(before).get(one.getName())),
-                                one,
-                                in(txn.state()).values(),
-                                txn)
+                        Optional.ofNullable(in(before).get(one.getName())),
+                        one,
+                        in(txn.state()).values(),
+                        txn)
                         .map(problem -> rejected(ErrorCode.ERROR_CODE_ILLEGAL_STATE, one.getName(), problem))
                         .stream())
                 .findFirst();

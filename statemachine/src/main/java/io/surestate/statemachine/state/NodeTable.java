@@ -57,7 +57,17 @@ record NodeTable(
     NodeTable counting(List<Countable> consumables) {
         ConsumableTable changed = ofCluster.counting(consumables);
         return new NodeTable(
-                byName, nameById, cordoned, probation, quarantines, conditions, byOwner, changed, allocations, bytes, shortNames);
+                byName,
+                nameById,
+                cordoned,
+                probation,
+                quarantines,
+                conditions,
+                byOwner,
+                changed,
+                allocations,
+                bytes,
+                shortNames);
     }
 
     NodeTable with(Node node) {
@@ -71,7 +81,7 @@ record NodeTable(
                 with(cordoned, node.getName(), entry.cordoned()),
                 with(probation, node.getName(), entry.probationEndsMillis() != Long.MAX_VALUE),
                 with(quarantines, node.getName(), node.getStatus().getQuarantinedCount() > 0),
- with(conditions, node.getName(), node.getStatus().getConditionsCount() > 0),
+                with(conditions, node.getName(), node.getStatus().getConditionsCount() > 0),
                 byOwner,
                 ofCluster,
                 allocations,
@@ -103,7 +113,7 @@ record NodeTable(
                 cordoned.minus(name),
                 probation.minus(name),
                 quarantines.minus(name),
- conditions.minus(name),
+                conditions.minus(name),
                 byOwner,
                 ofCluster,
                 allocations,

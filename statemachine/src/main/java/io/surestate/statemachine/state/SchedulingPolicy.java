@@ -1,18 +1,18 @@
 package io.surestate.statemachine.state;
 
-import io.surestate.api.v1.Maintenance;
-import java.util.stream.Stream;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.IdlePolicy;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The tenants and advance reservations of a state. */
 public final class SchedulingPolicy {
@@ -100,7 +100,9 @@ public final class SchedulingPolicy {
 
     /** True only if no tenant and no reservation differs; cheap, for states derived from one another. */
     public boolean isSameAs(SchedulingPolicy other) {
-        return table.shares(KindCase.TENANT, other.table) && table.shares(KindCase.RESERVATION, other.table)
- && (table.shares(KindCase.MAINTENANCE, other.table) || maintenanceReservations().equals(other.maintenanceReservations()));
+        return table.shares(KindCase.TENANT, other.table)
+                && table.shares(KindCase.RESERVATION, other.table)
+                && (table.shares(KindCase.MAINTENANCE, other.table)
+                        || maintenanceReservations().equals(other.maintenanceReservations()));
     }
 }

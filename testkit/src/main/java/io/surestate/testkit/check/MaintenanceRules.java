@@ -1,16 +1,16 @@
 package io.surestate.testkit.check;
 
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.BatchPhase;
-import io.surestate.statemachine.state.ClusterState;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
-import io.surestate.api.maintenance.Maintenances;
-import java.util.Map;
-import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.api.v1.NodeStatus;
-import java.util.Optional;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks what every state must satisfy while rolling maintenances run. Pure. */
@@ -31,7 +31,8 @@ public final class MaintenanceRules {
         List<MaintenanceBatch> batches = maintenance.getStatus().getBatchesList();
         long emptying = count(batches, BatchPhase.BATCH_PHASE_EMPTYING);
         long failed = count(batches, BatchPhase.BATCH_PHASE_FAILED);
-        long repairing = count(batches, BatchPhase.BATCH_PHASE_REPAIRING) + count(batches, BatchPhase.BATCH_PHASE_CHECKING);
+        long repairing =
+                count(batches, BatchPhase.BATCH_PHASE_REPAIRING) + count(batches, BatchPhase.BATCH_PHASE_CHECKING);
         String name = "maintenance " + maintenance.getName();
         if (emptying + repairing + failed > maintenance.getMaxUnavailable()) {
             return Optional.of(name + " has too many batches out: " + batches);

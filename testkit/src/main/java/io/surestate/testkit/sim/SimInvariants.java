@@ -1,6 +1,5 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.testkit.check.MaintenanceRules;
 import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodePool;
@@ -28,6 +27,7 @@ import io.surestate.testkit.check.LeaseRules;
 import io.surestate.testkit.check.LedgerRules;
 import io.surestate.testkit.check.LimitRules;
 import io.surestate.testkit.check.LossRules;
+import io.surestate.testkit.check.MaintenanceRules;
 import io.surestate.testkit.check.RequestRules;
 import io.surestate.testkit.check.ServiceRules;
 import java.util.List;

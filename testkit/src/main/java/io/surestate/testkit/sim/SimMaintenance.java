@@ -1,20 +1,20 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.statemachine.state.ClusterState;
+import io.surestate.api.Supernodes;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.Cordon;
-import io.surestate.log.v1.DeleteResources;
-import io.surestate.log.v1.Envelope;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenancePhase;
-import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.v1.ResourceRef;
+import io.surestate.log.v1.DeleteResources;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.UncordonNode;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
-import io.surestate.log.v1.PutResources;
 import java.util.Random;
-import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.api.v1.ResourceRef;
-import io.surestate.api.Supernodes;
-import io.surestate.log.v1.UncordonNode;
 
 /** Starts one rolling maintenance after another, and pauses, retries, cancels and deletes them at random. Not thread-safe. */
 final class SimMaintenance {
@@ -51,13 +51,17 @@ final class SimMaintenance {
     private void act(ClusterState state) {
         for (Maintenance one : ResourceKinds.MAINTENANCE.in(state).values()) {
             world.events().count(one.getStatus().getPhase().name());
-            one.getStatus().getBatchesList().forEach(batch -> world.events().count(batch.getPhase().name()));
+            one.getStatus()
+                    .getBatchesList()
+                    .forEach(batch -> world.events().count(batch.getPhase().name()));
         }
         // The operator sees to the nodes that a maintenance has left cordoned.
         for (NodeEntry node : state.cordonedNodes()) {
             Cordon cordon = node.node().getStatus().getCordon();
             if (cordon.getMaintenance().isEmpty() && cordon.getReason().startsWith("maintenance ")) {
-                ask(Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode(node.node().getName())));
+                ask(Envelope.newBuilder()
+                        .setUncordonNode(
+                                UncordonNode.newBuilder().setNode(node.node().getName())));
             }
         }
         Optional<Maintenance> open = open(state);
@@ -103,7 +107,9 @@ final class SimMaintenance {
         } else {
             ask(Envelope.newBuilder()
                     .setDeleteResources(DeleteResources.newBuilder()
-                            .addResources(ResourceRef.newBuilder().setKind("maintenance").setName(present.getName()))));
+                            .addResources(ResourceRef.newBuilder()
+                                    .setKind("maintenance")
+                                    .setName(present.getName()))));
         }
     }
 

@@ -1,15 +1,15 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.agent.core.NodeHealthService;
-import io.surestate.agent.core.ProgressService;
-import io.surestate.agent.fake.SimulatedRepairs;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.AgentIdentity;
+import io.surestate.agent.core.NodeHealthService;
 import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.agent.core.ProgressService;
 import io.surestate.agent.core.TelemetrySample;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.fake.SimulatedPower;
+import io.surestate.agent.fake.SimulatedRepairs;
 import io.surestate.agent.hooks.AttachStage;
 import io.surestate.agent.probe.ReadinessStage;
 import io.surestate.agent.stage.TaskRunner;

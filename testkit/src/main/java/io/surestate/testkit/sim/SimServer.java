@@ -1,6 +1,5 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.server.subsystem.maintenance.MaintenanceController;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Settings;
 import io.surestate.log.v1.InitCluster;
@@ -11,6 +10,7 @@ import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.server.replication.apply.StateDirectory;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.log.ReplicatedLog;
+import io.surestate.server.subsystem.maintenance.MaintenanceController;
 import io.surestate.server.subsystem.power.PowerController;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateEngine;

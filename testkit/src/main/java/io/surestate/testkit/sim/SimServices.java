@@ -71,7 +71,7 @@ final class SimServices {
                 new ServiceController.Sources(
                         core.agents().telemetry().probes(),
                         List.of(core.scheduling()::blockedPreemptions, power::blockedMoves),
- core.scheduling()::published,
+                        core.scheduling()::published,
                         (view, job) -> JobAdmission.admit(job, job.getTenant(), job.getPrincipal())),
                 loop);
     }

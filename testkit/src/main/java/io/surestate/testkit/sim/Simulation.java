@@ -182,8 +182,12 @@ public final class Simulation {
                         "not over " + settings.healMillis() + " ms after the last fault: " + unfinished.get());
             }
             runUntil(next);
-            unfinished = world.invariants().unfinished().or(() -> world.pool().flatMap(SimPool::unfinished))
-.or(() -> world.leader().flatMap(leader -> SimMaintenance.unfinished(leader.applyLoop().views().newest().state())));
+            unfinished = world.invariants()
+                    .unfinished()
+                    .or(() -> world.pool().flatMap(SimPool::unfinished))
+                    .or(() -> world.leader()
+                            .flatMap(leader -> SimMaintenance.unfinished(
+                                    leader.applyLoop().views().newest().state())));
         }
     }
 }

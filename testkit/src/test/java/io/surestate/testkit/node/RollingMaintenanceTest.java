@@ -1,32 +1,32 @@
 package io.surestate.testkit.node;
 
 import static io.surestate.testkit.node.SimulatedRacks.eventually;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.surestate.testkit.cluster.Api;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.CheckpointSignal;
-import org.junit.jupiter.api.io.CleanupMode;
-import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.api.v1.ConfigurationGrpc;
-import java.time.Duration;
-import java.nio.file.Files;
 import io.surestate.api.v1.GetResourceRequest;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.IntSummaryStatistics;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import java.util.List;
 import io.surestate.api.v1.Maintenance;
-import io.surestate.api.maintenance.Maintenances;
-import java.nio.file.Path;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
-import java.util.Random;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.surestate.testkit.cluster.UserShell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs rolling maintenances through {@code ssctl} on real servers, with real agents and with simulated racks. */
 @Tag("scheduling")
@@ -41,8 +41,10 @@ class RollingMaintenanceTest {
     }
 
     private static Maintenance stored(Api api) {
-        GetResourceRequest request =
-                GetResourceRequest.newBuilder().setKind("maintenance").setName("update").build();
+        GetResourceRequest request = GetResourceRequest.newBuilder()
+                .setKind("maintenance")
+                .setName("update")
+                .build();
         return api.client()
                 .call(ConfigurationGrpc.getGetResourceMethod(), request, Duration.ofMinutes(1))
                 .getResource()
@@ -98,11 +100,14 @@ class RollingMaintenanceTest {
 
             run(shell, 0, "ssctl maintenance start update --level nvlink --max-unavailable 14 --stable-after 1s");
 
-            GetResourceRequest service =
-                    GetResourceRequest.newBuilder().setKind("service").setName("chat").build();
+            GetResourceRequest service = GetResourceRequest.newBuilder()
+                    .setKind("service")
+                    .setName("chat")
+                    .build();
             IntSummaryStatistics ready = new IntSummaryStatistics();
             eventually(() -> {
-                ready.accept(racks.api.client()
+                ready.accept(racks.api
+                        .client()
                         .call(ConfigurationGrpc.getGetResourceMethod(), service, Duration.ofMinutes(1))
                         .getResource()
                         .getService()
@@ -111,7 +116,8 @@ class RollingMaintenanceTest {
                 assertThat(Maintenances.isFinished(stored(racks.api))).isTrue();
             });
             assertThat(ready.getMin()).isEqualTo(3);
-            assertThat(racks.nodes()).allMatch(node -> node.getStatus().getHealth().getRepairStartedMillis() > 0);
+            assertThat(racks.nodes())
+                    .allMatch(node -> node.getStatus().getHealth().getRepairStartedMillis() > 0);
             eventually(() -> assertThat(jobs)
                     .extracting(name -> racks.api.job(name).getJob().getStatus())
                     .allMatch(status -> status.getPhase() == JobPhase.JOB_PHASE_SUCCEEDED && status.getAttempt() == 1));
@@ -132,8 +138,9 @@ class RollingMaintenanceTest {
                 cluster.startAgent(node, node.equals("n1") ? "0" : "1", "1Gi");
             }
             await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> api.readyNodes() == 2);
-            String program = "i=${SURESTATE_CHECKPOINT##*/}; i=${i:-0}; trap 'i=$((i+7)); : > $SURESTATE_CHECKPOINT_DIR/$i' USR1;"
-                    + " echo $i >> " + directory.resolve("starts") + "; while :; do sleep 0.1; done";
+            String program =
+                    "i=${SURESTATE_CHECKPOINT##*/}; i=${i:-0}; trap 'i=$((i+7)); : > $SURESTATE_CHECKPOINT_DIR/$i' USR1;"
+                            + " echo $i >> " + directory.resolve("starts") + "; while :; do sleep 0.1; done";
             Job.Builder job = Api.checkpointedJob("train", 1, program, "UNUSED", "").toBuilder();
             job.getSpecBuilder()
                     .getCheckpointBuilder()
@@ -145,7 +152,10 @@ class RollingMaintenanceTest {
             String busy = api.job("train").getTasks(0).getNode();
             UserShell shell = new UserShell(layout);
 
-            run(shell, 0, "ssctl maintenance start update 'n[1-2]' --move-jobs --stable-after 1s --reason 'driver $(590)'");
+            run(
+                    shell,
+                    0,
+                    "ssctl maintenance start update 'n[1-2]' --move-jobs --stable-after 1s --reason 'driver $(590)'");
             eventually(() -> assertThat(lines("repairs")).hasSize(1));
             cluster.killServer(Integer.parseInt(api.status().getLeaderId().substring(1)) - 1);
             Files.createFile(directory.resolve("proceed"));
@@ -153,7 +163,8 @@ class RollingMaintenanceTest {
             assertThat(run(shell, 0, "ssctl maintenance status update --wait")).contains("2 of 2 nodes updated");
             assertThat(lines("repairs"))
                     .containsExactly(
-                            (busy.equals("n1") ? "n2" : "n1") + " update driver $(590)", busy + " update driver $(590)");
+                            (busy.equals("n1") ? "n2" : "n1") + " update driver $(590)",
+                            busy + " update driver $(590)");
             eventually(() -> assertThat(lines("starts")).containsExactly("0", "7"));
         }
     }

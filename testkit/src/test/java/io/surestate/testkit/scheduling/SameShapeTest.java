@@ -143,7 +143,8 @@ class SameShapeTest {
                 service.build(),
                 ReconcileService.getDefaultInstance(),
                 ServiceVersion.newBuilder().setTemplate(service.getTemplate()).build(),
-                List.of());
+                List.of(),
+                false);
         return step.submitting(admitted(step.request())).getJob().toBuilder()
                 .setName("gang")
                 .build();

@@ -1,7 +1,5 @@
 package io.surestate.scheduler.cluster.claim;
 
-import io.surestate.scheduler.filter.NamedChannelFilter;
-import io.surestate.api.Supernodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Job;
@@ -18,6 +16,7 @@ import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.TenantUsage;

@@ -78,13 +78,16 @@ public record NvlinkReason(String partitioned, String missingLinks) {
     }
 
     private static boolean needsDomain(JobSpec job) {
-        return Stream.concat(Stream.of(job.getTopology()), job.getGroupsList().stream().map(TaskGroup::getTopology))
+        return Stream.concat(
+                        Stream.of(job.getTopology()),
+                        job.getGroupsList().stream().map(TaskGroup::getTopology))
                 .flatMap(topology ->
                         Stream.concat(GroupRequest.requiredLevels(topology), Stream.of(topology.getSliceLevel())))
                 .anyMatch(Supernodes.NVLINK::equals);
     }
 
     private static boolean needsLinks(JobSpec job) {
-        return job.getGroupsList().stream().anyMatch(group -> group.getResources().getDeviceLinkBitsPerSecond() > 0);
+        return job.getGroupsList().stream()
+                .anyMatch(group -> group.getResources().getDeviceLinkBitsPerSecond() > 0);
     }
 }

@@ -1,6 +1,5 @@
 package io.surestate.scheduler.cluster.usage;
 
-import io.surestate.scheduler.calendar.LastEnds;
 import io.surestate.api.node.AttachConditions;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
@@ -64,7 +63,7 @@ public final class UsageTracker {
     private DecayedUsage past;
     private List<PreallocatedNodes> preallocated = List.of();
     /** Holds when the nodes of each reservation of a rolling maintenance will be empty. */
-    private Map<String, Long> emptyingEnds = Map.of();
+    private Map<String, Long> emptyingEnds = new TreeMap<>();
 
     private long releaseCount;
     private long inventoryChangeCount;
@@ -143,7 +142,9 @@ public final class UsageTracker {
 
     /** Returns the advance reservations and pre-allocations at a timestamp. */
     public ReservationCalendar calendar(long time) {
-        return ReservationCalendar.at(state.policy().reservations(), time).startingBy(emptyingEnds).with(preallocated);
+        return ReservationCalendar.at(state.policy().reservations(), time)
+                .startingBy(emptyingEnds)
+                .with(preallocated);
     }
 
     public CompletingJobs completing() {

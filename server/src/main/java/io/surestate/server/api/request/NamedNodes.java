@@ -80,7 +80,7 @@ public final class NamedNodes {
     /** Returns whether {@link #resolve(ConfigResource)} may change the resource. */
     public static boolean namesDomain(ConfigResource resource) {
         return hasDomain(resource.getReservation().getNodesList())
- || hasDomain(resource.getMaintenance().getNodesList())
+                || hasDomain(resource.getMaintenance().getNodesList())
                 || Stream.of(
                                 resource.getBudget().getMembers(),
                                 resource.getFabricpool().getMembers())

@@ -1,22 +1,22 @@
 package io.surestate.server.subsystem.maintenance;
 
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.v1.MaintenanceBatch;
+import io.surestate.api.v1.MaintenanceStatus;
 import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.log.v1.ChangedBatch;
-import io.surestate.statemachine.state.ClusterState;
+import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.maintenance.MaintenancePlanner;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
-import io.surestate.log.v1.Envelope;
+import io.surestate.server.controller.Planner;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.surestate.api.v1.MaintenanceBatch;
-import io.surestate.scheduler.maintenance.MaintenancePlanner;
-import io.surestate.api.v1.MaintenanceStatus;
-import io.surestate.api.maintenance.Maintenances;
-import java.util.Objects;
-import java.util.Optional;
-import io.surestate.server.controller.Planner;
-import io.surestate.statemachine.resource.ResourceKinds;
 
 /** Runs the {@link MaintenancePlanner} twice a second while a maintenance is unfinished, and proposes its steps. Leader loop only. */
 public final class MaintenanceController implements Controller {

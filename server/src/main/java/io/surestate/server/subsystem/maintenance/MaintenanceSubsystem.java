@@ -1,18 +1,18 @@
 package io.surestate.server.subsystem.maintenance;
 
-import io.surestate.api.v1.BatchPhase;
-import io.surestate.server.controller.Controller;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Locale;
-import io.surestate.api.v1.Maintenance;
 import io.surestate.api.maintenance.Maintenances;
-import java.util.Map;
+import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.Maintenance;
+import io.surestate.server.controller.Controller;
 import io.surestate.server.metrics.Metric;
-import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.server.metrics.Samples;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Registers the controller and the metric of rolling maintenances. Its thread starts with the first plan. */
@@ -22,8 +22,8 @@ public final class MaintenanceSubsystem implements Subsystem {
 
     public MaintenanceSubsystem(ServerContext server) {
         this.server = server;
-        this.controller = new MaintenanceController(
-                server.controllers(), server.threads().timers("surestate-maintenance", 1));
+        this.controller =
+                new MaintenanceController(server.controllers(), server.threads().timers("surestate-maintenance", 1));
     }
 
     @Override
@@ -35,7 +35,10 @@ public final class MaintenanceSubsystem implements Subsystem {
     public void start() {
         server.meters().collect(samples -> {
             if (server.log().leadership().ready()) {
-                ResourceKinds.MAINTENANCE.in(server.controllers().views().newest().state()).values().stream()
+                ResourceKinds.MAINTENANCE
+                        .in(server.controllers().views().newest().state())
+                        .values()
+                        .stream()
                         .filter(maintenance -> !Maintenances.isFinished(maintenance))
                         .forEach(maintenance -> sample(maintenance, samples));
             }

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.monitoring;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
@@ -71,6 +72,9 @@ public final class NodeMetrics {
         NodeStatus status = entry.node().getStatus();
         if (status.getFencedMillis() != 0) {
             return "fenced";
+        }
+        if (Maintenances.isRepairing(status)) {
+            return "maintenance";
         }
         if (entry.ready() && status.getCordon().getAutomatic()) {
             return "unhealthy";

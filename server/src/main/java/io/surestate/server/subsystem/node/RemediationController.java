@@ -91,7 +91,8 @@ final class RemediationController implements Controller {
     /** A node that does not come back keeps counting, so that a harmful repair stops by itself. */
     private void repair(List<NodeEntry> unhealthy, long repairingMax) {
         long repairing = unhealthy.stream()
-                .filter(node -> health(node).getRepairId() != 0 && health(node).getMaintenance().isEmpty())
+                .filter(node -> health(node).getRepairId() != 0
+                        && health(node).getMaintenance().isEmpty())
                 .count();
         unhealthy.stream()
                 .filter(Remediation::needsRepair)

@@ -1,12 +1,12 @@
 package io.surestate.server.subsystem.resource;
 
-import io.surestate.api.limits.MaintenanceLimits;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.MaintenanceLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ChangeResourcesResponse;
@@ -79,7 +79,11 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         if (reservations > 0) {
             Problems.range("reservations", reservations, 1, SchedulingLimits.RESERVATIONS_MAX);
         }
-        Problems.range("maintenances", given.stream().filter(ConfigResource::hasMaintenance).count(), 0, MaintenanceLimits.MAINTENANCES_MAX);
+        Problems.range(
+                "maintenances",
+                given.stream().filter(ConfigResource::hasMaintenance).count(),
+                0,
+                MaintenanceLimits.MAINTENANCES_MAX);
         return reads.linearizable().thenCompose(Callers.bound(view -> {
             NamedNodes nodes = new NamedNodes(view.state());
             return next.apply(given.stream().map(nodes::resolve).toList());

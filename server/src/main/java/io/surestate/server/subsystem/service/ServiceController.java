@@ -1,12 +1,12 @@
 package io.surestate.server.subsystem.service;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
-import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ProbeResult;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ReconcileService;
+import io.surestate.scheduler.cluster.PublishedQueue;
+import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.service.ServicePlanner;
 import io.surestate.scheduler.service.ServiceSignals;
 import io.surestate.scheduler.service.ServiceStep;

@@ -1,10 +1,10 @@
 package io.surestate.server.subsystem.service;
 
-import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
+import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.server.api.Callers;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.metrics.Metric;
@@ -32,7 +32,7 @@ public final class ServiceSubsystem implements Subsystem {
             ReplicaAdmission admission,
             ProbeResults probes,
             List<Supplier<Map<String, Integer>>> blockedStops,
- Supplier<Optional<PublishedQueue>> queue) {
+            Supplier<Optional<PublishedQueue>> queue) {
         this.server = server;
         this.admission = admission;
         this.controller = new ServiceController(

@@ -3,23 +3,22 @@ package io.surestate.server.subsystem.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.log.v1.AdvanceMaintenance;
-import io.surestate.api.v1.Maintenance;
-import io.surestate.log.v1.PutResources;
-import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TenantUpdate;
+import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.log.v1.PoolChange;
+import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.log.v1.UncordonNode;
@@ -31,6 +30,7 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.provider.PoolProvider;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.server.subsystem.scheduling.Feasibility;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -130,12 +130,23 @@ class PoolControllerTest extends PoolFixture {
         pass(5);
         cluster.run(Envelope.newBuilder()
                 .setPutResources(PutResources.newBuilder()
-                        .addResources(ResourceKinds.MAINTENANCE.wrap(ResourceKinds.MAINTENANCE.admit(
-                                Maintenance.newBuilder().setName("update").addNodes("n3").build())))));
+                        .addResources(
+                                ResourceKinds.MAINTENANCE.wrap(ResourceKinds.MAINTENANCE.admit(Maintenance.newBuilder()
+                                        .setName("update")
+                                        .addNodes("n3")
+                                        .build())))));
         AdvanceMaintenance.Builder step = AdvanceMaintenance.newBuilder()
                 .setName("update")
-                .setSeenRevision(ResourceKinds.MAINTENANCE.in(cluster.view().state()).get("update").getStatus().getRevision());
-        step.getStatusBuilder().addReservationsBuilder().setMaintenance("update").addNodes("n1").addNodes("n3");
+                .setSeenRevision(ResourceKinds.MAINTENANCE
+                        .in(cluster.view().state())
+                        .get("update")
+                        .getStatus()
+                        .getRevision());
+        step.getStatusBuilder()
+                .addReservationsBuilder()
+                .setMaintenance("update")
+                .addNodes("n1")
+                .addNodes("n3");
         cluster.run(Envelope.newBuilder().setAdvanceMaintenance(step));
 
         cluster.succeed("job");

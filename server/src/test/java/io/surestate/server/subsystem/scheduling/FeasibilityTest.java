@@ -60,7 +60,10 @@ class FeasibilityTest {
     @Test
     void aBrokenDriverPromisesNoDomainInAClusterWithoutTrays() {
         Hello.Builder hello = LoneServer.hello("n1", "i", 4).toBuilder();
-        hello.getConditionsBuilder().addConditionsBuilder().setName("nvidia-driver").setReason("not loaded");
+        hello.getConditionsBuilder()
+                .addConditionsBuilder()
+                .setName("nvidia-driver")
+                .setReason("not loaded");
         server.core().agents().hello(new NoAgent(), hello.build());
         register("n2");
         assertThat(refusalInOneDomain(2)).isPresent();

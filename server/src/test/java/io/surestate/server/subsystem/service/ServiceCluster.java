@@ -72,7 +72,7 @@ final class ServiceCluster {
                 new ServiceController.Sources(
                         core.agents().telemetry().probes(),
                         List.of(core.scheduling()::blockedPreemptions, power::blockedMoves),
- core.scheduling()::published,
+                        core.scheduling()::published,
                         (view, job) -> JobAdmission.admit(job, job.getTenant(), job.getPrincipal())),
                 Runnable::run);
         List.of(power, services).forEach(core.controllers()::add);

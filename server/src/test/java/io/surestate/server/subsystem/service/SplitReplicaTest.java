@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ConfigResource;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceWait;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.Tenant;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A replica of two nodes starts on two racks, because only one node of each is free. A third rack is full. */
@@ -21,12 +21,15 @@ class SplitReplicaTest {
     /** Node n lies in rack n divided by 2. */
     SplitReplicaTest() {
         IntStream.range(0, 6)
-                .forEach(node -> at.node(spec -> spec.addDomainsBuilder().setLevel("rack").setName("r" + node / 2)));
+                .forEach(node -> at.node(
+                        spec -> spec.addDomainsBuilder().setLevel("rack").setName("r" + node / 2)));
         List.of("n1", "n3", "n4", "n5").forEach(this::occupy);
     }
 
     private void occupy(String node) {
-        at.cluster.submit("on-" + node, spec -> ServiceCluster.oneGpu(spec.getGroupsBuilder(0).addNodeSelector("name=" + node)));
+        at.cluster.submit(
+                "on-" + node,
+                spec -> ServiceCluster.oneGpu(spec.getGroupsBuilder(0).addNodeSelector("name=" + node)));
     }
 
     private void start(Consumer<Service.Builder> more) {

@@ -1,7 +1,5 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.v1.Maintenance;
-import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.api.AgentFeatures;
 import io.surestate.api.JobGates;
 import io.surestate.api.Roles;
@@ -19,6 +17,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.Rank;
@@ -31,6 +30,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.statemachine.job.RetainedAttachments;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;

@@ -1,10 +1,10 @@
-package io.surestate.scheduler.calendar;
+package io.surestate.scheduler.cluster.usage;
 
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.api.v1.Job;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Map;
 import java.util.Optional;
