@@ -178,6 +178,7 @@ spec:
                 nextStart: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 next_start: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
+                maintenance: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
             status:
               type: object
               x-kubernetes-preserve-unknown-fields: true
