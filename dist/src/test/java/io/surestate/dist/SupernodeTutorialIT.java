@@ -23,7 +23,8 @@ class SupernodeTutorialIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int SECONDS_MAX = 120;
     /** A reader repeats these commands until they show what the page does. */
-    private static final Pattern READS = Pattern.compile("ssctl (get|topology|job (events|explain)|maintenance status) .*");
+    private static final Pattern READS =
+            Pattern.compile("ssctl (get|topology|job (events|explain)|maintenance status) .*");
 
     @Test
     void everyCommandPrintsWhatThePageShows(@TempDir Path directory) throws IOException, InterruptedException {

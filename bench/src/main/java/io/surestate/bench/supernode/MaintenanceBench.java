@@ -27,15 +27,13 @@ public final class MaintenanceBench implements Runnable {
     /** The update begins when the first jobs, which all started together, have ended. */
     private static final Duration WARM_UP = Duration.ofHours(12);
 
-    /** Run times are multiples of this, as in the default of the benchmark {@code supernodes}. */
-    private static final Duration TICK = Duration.ofMinutes(15);
-
     /**
      * Holds the result of one run.
      *
      * @param idleInCluster is the idle device-hours of all racks, during the same hours for every run
      */
-    record Result(long updatedNodes, int interruptions, double hours, double idleInRacks, double idleInCluster) {}
+    private record Result(
+            long updatedNodes, int interruptions, double hours, double idleInRacks, double idleInCluster) {}
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -71,6 +69,13 @@ public final class MaintenanceBench implements Runnable {
             description = "Hours to play after the warm-up. Default: 120.")
     private int hours = 120;
 
+    @Option(
+            names = "--tick",
+            paramLabel = "SECONDS",
+            converter = IntegerArgument.Positive.class,
+            description = "Unit of the run times. Default: 900.")
+    private int tickSeconds = 900;
+
     @Option(names = "--seeds", split = ",", paramLabel = "SEED", description = "Seeds of each row. Default: 1,2,3.")
     private List<Long> seeds = List.of(1L, 2L, 3L);
 
@@ -96,21 +101,19 @@ public final class MaintenanceBench implements Runnable {
                     .ifPresent(problem -> {
                         throw new IllegalArgumentException(problem);
                     });
-            return terms(Racks.parse(cluster), maxUnavailable, Duration.ofMinutes(repairMinutes));
+            return new RackUpdate.Terms(
+                    Racks.parse(cluster),
+                    VirtualRun.EPOCH_MILLIS + WARM_UP.toMillis(),
+                    maxUnavailable,
+                    Duration.ofMinutes(repairMinutes).toMillis());
         } catch (IllegalArgumentException invalid) {
             throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
         }
     }
 
-    static RackUpdate.Terms terms(Racks racks, int maxUnavailable, Duration repair) {
-        return new RackUpdate.Terms(
-                racks, VirtualRun.EPOCH_MILLIS + WARM_UP.toMillis(), maxUnavailable, repair.toMillis());
-    }
-
     private String row(TimeLimits limit, String name, Supplier<Optional<RackUpdate>> update) {
-        List<Result> runs = seeds.stream()
-                .map(seed -> play(Racks.parse(cluster), limit, seed, hours, update.get()))
-                .toList();
+        List<Result> runs =
+                seeds.stream().map(seed -> play(limit, seed, update.get())).toList();
         return Stream.<ToDoubleFunction<Result>>of(
                         Result::updatedNodes,
                         Result::interruptions,
@@ -124,8 +127,9 @@ public final class MaintenanceBench implements Runnable {
     }
 
     /** Plays the synthetic mix with a queue that is never empty. */
-    static Result play(Racks racks, TimeLimits limit, long seed, int hours, Optional<RackUpdate> update) {
-        Mix mix = new SyntheticMix(racks, 1, TICK.toMillis(), seed);
+    private Result play(TimeLimits limit, long seed, Optional<RackUpdate> update) {
+        Racks racks = Racks.parse(cluster);
+        Mix mix = new SyntheticMix(racks, 1, 1_000L * tickSeconds, seed);
         Scenario scenario = new Scenario(racks, true, limit, 0, new Tenants(0, 0, false), List.of());
         Duration length = WARM_UP.plusHours(hours);
         VirtualRun run = new VirtualRun(scenario, mix, seed);

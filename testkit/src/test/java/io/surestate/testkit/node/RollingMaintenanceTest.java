@@ -92,7 +92,7 @@ class RollingMaintenanceTest {
             List<String> jobs = IntStream.range(0, 300).mapToObj(i -> "j" + i).toList();
             for (String name : jobs) {
                 Job.Builder job = SimulatedRacks.job(name, 1 + random.nextInt(16), 4);
-                long millis = 10_000 + random.nextInt(30_000);
+                long millis = 10_000L + random.nextInt(30_000);
                 job.getSpecBuilder().setTimeLimitMillis(120_000 + 2 * millis);
                 job.getSpecBuilder().getGroupsBuilder(0).getEnvBuilder(0).setValue(Long.toString(millis));
                 racks.api.submit(job.build());
