@@ -121,9 +121,7 @@ final class ClusterChecks {
         check.accept(
                 Finding.warning(
                         "nodes", "cordoned", "ssctl node get NODE says why; ssctl node uncordon returns a node"),
-                status -> status.hasCordon()
-                        && !status.getCordon().getAutomatic()
-                        && status.getCordon().getMaintenance().isEmpty());
+                status -> status.hasCordon() && !status.getCordon().getAutomatic());
         check.accept(
                 Finding.warning(
                         "nodes",
