@@ -35,7 +35,7 @@ export function phaseOn(store, phase, nodes) {
 
 export const JOB_COLUMNS = {
   'Job id': { key: slurmId, cell: slurmId, className: 'id' },
-  'Name': keyed((job) => job.name, jobLink),
+  'Name': { key: (job) => job.name, cell: jobLink, className: 'job-name' },
   'Tenant': keyed((job) => job.tenant, (job) => job.tenant),
   'Owner': keyed((job) => job.principal, (job) => job.principal),
   'Class': keyed((job) => job.class, (job) => job.class),

@@ -19,7 +19,7 @@ export function jobsView(context) {
   const [errors, topologyErrors] = [errorBox(), errorBox()];
   const summary = note();
   const scope = choice('show', { active: 'Active', waiting: 'Waiting', finished: 'Finished' }, restart);
-  const filter = h('input', { id: 'filter', type: 'search', placeholder: 'Id, name, owner or rack', value: params.filter ?? '' });
+  const filter = h('input', { id: 'filter', type: 'search', placeholder: 'Id, name, user or rack', value: params.filter ?? '' });
   let reply;
   let queue = new Map();
   let finished;
